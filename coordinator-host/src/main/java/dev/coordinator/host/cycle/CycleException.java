@@ -48,7 +48,7 @@ final class CycleException extends RuntimeException {
             case UNIMPLEMENTED ->
                 new CycleException(
                         "503.not-enabled",
-                        "the cluster is too old for an agent without --pool and --id. Upgrade it to release 1.6.0 first",
+                        "the cluster is too old for an agent without --pool and --id. Upgrade it first",
                         false,
                         failure);
             default -> permanent("500.unknown", failure);

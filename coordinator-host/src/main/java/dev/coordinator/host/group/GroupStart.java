@@ -1,7 +1,6 @@
 package dev.coordinator.host.group;
 
 import dev.coordinator.common.text.DurationText;
-import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.host.group.GroupEffect.AskMember;
 import dev.coordinator.host.group.GroupEffect.PrepareStart;
 import dev.coordinator.host.group.GroupEffect.StartMember;
@@ -165,8 +164,8 @@ final class GroupStart {
     /** A liveness check that is yet to pass is none of them, unless it can't run: its start period may be long on a healthy host. */
     List<String> partsDown(Duration now) {
         if (members.isEmpty() && Elapsed.atLeast(WatchedMember.USUAL_START, since, now)) {
-            return List.of(group.subject() + " " + ReportedWork.STILL_STARTING + " after "
-                    + DurationText.write(WatchedMember.USUAL_START));
+            return List.of(
+                    group.subject() + " is still starting after " + DurationText.write(WatchedMember.USUAL_START));
         }
         return Stream.concat(members.stream().flatMap(member -> member.partsDown(now).stream()), defectOfCheck.stream())
                 .toList();

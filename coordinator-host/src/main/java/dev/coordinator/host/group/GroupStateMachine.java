@@ -318,10 +318,13 @@ final class GroupStateMachine {
 
     // The report.
 
-    /** Nodes ignore a refusal and a failed term before version 8 of the rules. So the doubts repeat them. */
+    /**
+     * The doubts tell the cluster that this host is no reliable standby. A refusal tells that too, but a failed term doesn't. So a
+     * recent failed start is also a doubt.
+     */
     private PublishReport report(Duration now, GroupFacts facts) {
-        List<String> doubts = new ArrayList<>(givingWay.lasting());
-        obstacle.ifPresent(found -> doubts.add(found.text()));
+        List<String> doubts = new ArrayList<>(hasWork() ? List.of() : givingWay.lasting());
+        obstacle.filter(found -> !found.isCertain()).ifPresent(found -> doubts.add(found.text()));
         boolean inspectionHangs = Elapsed.atLeast(LONGEST_INSPECTION, inspectingSince, now);
         if (inspectionHangs) {
             doubts.add("the check of " + group.subject() + " hangs; a disk or a server may not respond");

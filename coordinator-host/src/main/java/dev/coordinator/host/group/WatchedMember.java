@@ -1,7 +1,6 @@
 package dev.coordinator.host.group;
 
 import dev.coordinator.common.text.DurationText;
-import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.host.group.GroupFacts.MemberFacts;
 import dev.coordinator.host.service.PartRuns;
 import dev.coordinator.host.service.ServiceState;
@@ -155,7 +154,7 @@ final class WatchedMember {
 
     List<String> partsDown(Duration now) {
         if (partsDown.isEmpty() && Elapsed.atLeast(USUAL_START, unreadySince, now)) {
-            String state = hasStarted() ? "has not been seen ready for" : ReportedWork.STILL_STARTING + " after";
+            String state = hasStarted() ? "has not been seen ready for" : "is still starting after";
             return List.of(subject + " " + state + " " + DurationText.write(USUAL_START));
         }
         return partsDown;

@@ -36,9 +36,6 @@ import java.util.stream.Stream;
  */
 public final class GuardedService {
 
-    /** File in the runtime folder of a coordctl that ends a forced start. Without it, {@code force-start} refuses. */
-    public static final String STRAY_WORK_MARK = "stops-stray-work";
-
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final ManagedService service;
@@ -148,7 +145,7 @@ public final class GuardedService {
             MoreFiles.createParentDirectories(leaseEnd);
             replace(addressScript, RunResources.FLOATING_IP_SCRIPT.getBytes(StandardCharsets.UTF_8));
         }
-        replace(backstopRequest.resolveSibling(STRAY_WORK_MARK), new byte[0]);
+
         replace(backstopRequest, request(List.of(), stopTime).forBackstop());
         Duration planned = StopTimeBudget.of(Optional.empty(), ServiceStopTime.wanted(guarded), Optional.empty())
                 .planned();

@@ -7,7 +7,6 @@ import dev.coordinator.command.StartVerdict;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.command.text.SanitizedText;
-import dev.coordinator.host.guard.GuardedService;
 import dev.coordinator.host.notify.UnitStatusText;
 import dev.coordinator.host.service.FloatingAddress;
 import dev.coordinator.host.service.HostCommands;
@@ -83,12 +82,7 @@ public final class ForceStartCommand extends CliCommand {
         HostUnit unit = HostUnit.of(group);
         ServicePlan plan = group.inspect();
         requireOutage(unit, commands);
-        if (!Files.exists(Path.of(ManagedService.RUNTIME_FOLDERS, group.key(), GuardedService.STRAY_WORK_MARK))) {
-            throw new UnsafeServiceException(
-                    unit.unit()
-                            + " still runs a release before 1.6.0, which wouldn't stop the service when the cluster is back",
-                    "Run: systemctl restart " + unit.unit());
-        }
+
         if (!yes && !context.confirm(warning(group, unit), pool)) {
             return ExitStatus.FAILED.code();
         }

@@ -7,12 +7,10 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
-import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.host.guard.DaemonReport;
 import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.host.guard.DisguisedWork;
 import dev.coordinator.host.guard.GuardedProcess;
-import dev.coordinator.host.guard.OwnLabels;
 import dev.coordinator.host.guard.ProcessSpec;
 import dev.coordinator.host.guard.SignalScope;
 import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
@@ -239,7 +237,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                             .orElse("."));
             if (delay.isEmpty()) {
                 if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
-                    reportCrash("the program has exited with " + status);
+                    WorkReporter.of(membership).failedIn(epoch, "the program has exited with " + status);
                 }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
                 return OptionalInt.of(runConfig
@@ -253,11 +251,6 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
             }
             cause = "RESTARTED";
         }
-    }
-
-    private void reportCrash(String reason) {
-        WorkReporter.of(membership).failedIn(epoch, reason);
-        new OwnLabels(membership, alerts).set(GroupLabels.FAILURE, reason);
     }
 
     /** TERM and INT are requests to stop. systemd may send them to all processes, and the program may end first. */
