@@ -195,10 +195,8 @@ public final class GroupRunner implements SupervisedWork {
         if (!Elapsed.atLeast(INTERVAL, reportedAt, now())) {
             return REPORT_INTERVAL;
         }
-        return machine.restsUntil()
-                .filter(end -> isWatched)
-                .map(end -> end.minus(now()))
-                .orElse(INTERVAL);
+        Optional<Duration> restEnd = machine.restsUntil();
+        return isWatched && restEnd.isPresent() ? restEnd.get().minus(now()) : INTERVAL;
     }
 
     private synchronized void noteChange() {
@@ -221,12 +219,12 @@ public final class GroupRunner implements SupervisedWork {
                 .forEach(effect -> perform(effect, membership));
         if (event instanceof Inspected) {
             membership.describe(group);
+            // After an inspection, which has read the files of a project again.
+            if (survey.begin(now())) {
+                threads.execute(() -> noteRisks(host.undeclaredRisks()));
+            }
         } else if (event instanceof InspectionRequested) {
             survey.request();
-        }
-        // After an inspection, which has read the files of a project again.
-        if (event instanceof Inspected && survey.begin(now())) {
-            threads.execute(() -> noteRisks(host.undeclaredRisks()));
         }
     }
 
@@ -236,28 +234,24 @@ public final class GroupRunner implements SupervisedWork {
     }
 
     private void perform(GroupEffect effect, GroupMembership membership) {
-        if (effect instanceof InspectGroup inspection) {
-            threads.execute(() -> post(new Inspected(host.inspect(inspection.isRoutine()))));
-        } else if (effect instanceof PrepareStart) {
-            runUntilStop(host::prepareStart);
-        } else if (effect instanceof StartMember start) {
-            runUntilStop(() -> host.startMember(start.member()));
-        } else if (effect instanceof AskMember question) {
-            threads.execute(() -> post(new MemberResponded(question.member(), host.stateOf(question.member()))));
-        } else if (effect instanceof WatchLiveness watch) {
-            watchLiveness(watch.attempt(), current.orElseThrow());
-        } else if (effect instanceof StopStrayWork stop) {
-            threads.execute(() -> post(new BackstopEnded(host.stopStrayWork(stop.isPlanned()))));
-        } else if (effect instanceof FailTerm failure) {
-            Consumer<String> supervisor = current.orElseThrow().onFailure();
-            threads.execute(() -> supervisor.accept(failure.reason())); // It may be waiting for this monitor.
-        } else if (effect instanceof PublishReport report) {
-            membership.publish(report);
-            reportedAt = now();
-        } else if (effect instanceof LogAlert alert) {
-            alerts.accept(SanitizedText.of(alert.text()));
-        } else {
-            throw new IllegalStateException("unknown effect " + effect);
+        switch (effect) {
+            case InspectGroup(boolean isRoutine) -> threads.execute(() -> post(new Inspected(host.inspect(isRoutine))));
+            case PrepareStart _ -> runUntilStop(host::prepareStart);
+            case StartMember(int member) -> runUntilStop(() -> host.startMember(member));
+            case AskMember(int member) ->
+                threads.execute(() -> post(new MemberResponded(member, host.stateOf(member))));
+            case WatchLiveness(long attempt) -> watchLiveness(attempt, current.orElseThrow());
+            case StopStrayWork(boolean isPlanned) ->
+                threads.execute(() -> post(new BackstopEnded(host.stopStrayWork(isPlanned))));
+            case FailTerm(String reason) -> {
+                Consumer<String> supervisor = current.orElseThrow().onFailure();
+                threads.execute(() -> supervisor.accept(reason)); // It may be waiting for this monitor.
+            }
+            case PublishReport report -> {
+                membership.publish(report);
+                reportedAt = now();
+            }
+            case LogAlert(String text) -> alerts.accept(SanitizedText.of(text));
         }
     }
 

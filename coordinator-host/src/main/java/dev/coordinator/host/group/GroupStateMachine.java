@@ -14,6 +14,7 @@ import dev.coordinator.host.group.GroupEvent.Inspected;
 import dev.coordinator.host.group.GroupEvent.InspectionRequested;
 import dev.coordinator.host.group.GroupEvent.LivenessFailed;
 import dev.coordinator.host.group.GroupEvent.LivenessPassed;
+import dev.coordinator.host.group.GroupEvent.LivenessProbed;
 import dev.coordinator.host.group.GroupEvent.LookDue;
 import dev.coordinator.host.group.GroupEvent.MemberResponded;
 import dev.coordinator.host.group.GroupEvent.StartCommandReturned;
@@ -152,41 +153,31 @@ final class GroupStateMachine {
             return Optional.empty();
         }
         return switch (phase) {
-            case STANDBY -> Optional.of(inspectionDue()).filter(any -> populatedSince.isEmpty());
+            case STANDBY -> populatedSince.isEmpty() ? Optional.of(inspectionDue()) : Optional.empty();
             case RUNNING -> start.restsUntil(now, facts).map(question -> Comparators.min(question, nextInspection));
             case FORCED, CLEARING, PREPARING, STARTING, STOPPING -> Optional.empty();
         };
     }
 
     private void receive(Duration now, GroupEvent event) {
-        if (event instanceof GuardStarts guard) {
-            becomePreparing(OptionalLong.of(guard.epoch()));
-        } else if (event instanceof GuardStops) {
-            becomeStopping();
-        } else if (event instanceof TermEnded end) {
-            endTerm(end.failure());
-        } else if (event instanceof InspectionRequested) {
-            isInspectionRequested = true;
-        } else if (event instanceof ContainerAppeared) {
-            hasNewContainer = true;
-        } else if (event instanceof Inspected result) {
-            noteInspection(now, result.obstacle());
-        } else if (event instanceof StartCommandReturned result) {
-            start.commandReturned(result.error());
-        } else if (event instanceof MemberResponded response) {
-            start.memberResponded(response.member(), response.state());
-        } else if (event instanceof LivenessPassed check) {
-            start.livenessPassed(check.attempt());
-        } else if (event instanceof GroupEvent.LivenessProbed check) {
-            start.livenessProbed(check.defect());
-        } else if (event instanceof LivenessFailed check) {
-            start.livenessFailed(check.attempt(), check.reason());
-        } else if (event instanceof BackstopEnded end) {
-            end.remains().ifPresent(reason -> alert("Warning: " + reason + "."));
-            clearedAt = now;
-            becomeStandby();
-        } else if (!(event instanceof LookDue || event instanceof TermOffered)) {
-            throw new IllegalStateException("unknown event " + event);
+        switch (event) {
+            case LookDue _, TermOffered _ -> {}
+            case GuardStarts(long epoch) -> becomePreparing(OptionalLong.of(epoch));
+            case GuardStops _ -> becomeStopping();
+            case TermEnded(var failure) -> endTerm(failure);
+            case InspectionRequested _ -> isInspectionRequested = true;
+            case ContainerAppeared _ -> hasNewContainer = true;
+            case Inspected(var found) -> noteInspection(now, found);
+            case StartCommandReturned(var error) -> start.commandReturned(error);
+            case MemberResponded(int member, var state) -> start.memberResponded(member, state);
+            case LivenessPassed(long attempt) -> start.livenessPassed(attempt);
+            case LivenessProbed(var defect) -> start.livenessProbed(defect);
+            case LivenessFailed(long attempt, String reason) -> start.livenessFailed(attempt, reason);
+            case BackstopEnded(var remains) -> {
+                remains.ifPresent(reason -> alert("Warning: " + reason + "."));
+                clearedAt = now;
+                becomeStandby();
+            }
         }
     }
 

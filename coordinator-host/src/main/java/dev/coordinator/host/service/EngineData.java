@@ -18,6 +18,7 @@ import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
@@ -53,21 +54,24 @@ public final class EngineData {
 
     /** Scalars keep their text: Compose 1 writes the password 1e3 without quotes. */
     private static JsonElement convert(Node node) {
-        if (node instanceof MappingNode mapping) {
-            JsonObject object = new JsonObject();
-            mapping.getValue()
-                    .forEach(entry -> object.add(
-                            new EngineData(convert(entry.getKeyNode())).text(), convert(entry.getValueNode())));
-            return object;
-        }
-        if (node instanceof SequenceNode sequence) {
-            JsonArray array = new JsonArray();
-            sequence.getValue().forEach(item -> array.add(convert(item)));
-            return array;
-        }
-        return node instanceof ScalarNode scalar && !scalar.getTag().equals(Tag.NULL)
-                ? new JsonPrimitive(scalar.getValue().replace("$$", "$"))
-                : JsonNull.INSTANCE;
+        return switch (node) {
+            case MappingNode mapping -> {
+                JsonObject object = new JsonObject();
+                for (NodeTuple entry : mapping.getValue()) {
+                    object.add(new EngineData(convert(entry.getKeyNode())).text(), convert(entry.getValueNode()));
+                }
+                yield object;
+            }
+            case SequenceNode sequence -> {
+                JsonArray array = new JsonArray();
+                sequence.getValue().forEach(item -> array.add(convert(item)));
+                yield array;
+            }
+            case ScalarNode scalar
+            when !scalar.getTag().equals(Tag.NULL) ->
+                new JsonPrimitive(scalar.getValue().replace("$$", "$"));
+            default -> JsonNull.INSTANCE;
+        };
     }
 
     public EngineData at(String... path) {
