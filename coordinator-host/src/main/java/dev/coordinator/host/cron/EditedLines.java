@@ -114,17 +114,17 @@ final class EditedLines implements RunObjection {
      * deciding host as a standby.
      */
     @Override
-    public CompletableFuture<Optional<String>> against(Membership job, Supplier<Duration> lateness) {
+    public CompletableFuture<Optional<String>> reasonToSkip(Membership job, Supplier<Duration> lateness) {
         Optional<String> other = otherPrimary().map(KnownPrimary::instanceId);
         if (other.isEmpty()) {
-            return NONE.against(job, lateness);
+            return NONE.reasonToSkip(job, lateness);
         }
         String decider = other.get();
         boolean agreedWhenDue = agreementWith(decider)
                 .filter(seen -> time.since(seen.sinceNanos()).compareTo(lateness.get()) >= 0)
                 .isPresent();
         if (agreedWhenDue && job.status().nextInLine().contains(decider)) {
-            return NONE.against(job, lateness);
+            return NONE.reasonToSkip(job, lateness);
         }
         long check = checks.incrementAndGet();
         return CompletableFuture.supplyAsync(
@@ -132,7 +132,7 @@ final class EditedLines implements RunObjection {
                                 && isReplaced(job.member().pool(), decider, lateness),
                         readers)
                 .exceptionally(this::runsInDoubt)
-                .thenApply(isReplaced -> Optional.of(reason(decider)).filter(any -> isReplaced));
+                .thenApply(isReplaced -> isReplaced ? Optional.of(reason(decider)) : Optional.empty());
     }
 
     /** The labels that this host knows are as old as its last check-in. */
@@ -150,12 +150,13 @@ final class EditedLines implements RunObjection {
 
     private boolean isReplaced(String pool, String decider, Supplier<Duration> lateness) {
         try (ClusterView view = cluster.get()) {
-            Predicate<String> hadSinceDue =
-                    job -> Optional.ofNullable(view.instancesOf(job).get(decider))
-                            .filter(instance -> !instance.getLeft()
-                                    && instance.getLive()
-                                    && instance.getLiveForMs() >= lateness.get().toMillis())
-                            .isPresent();
+            Predicate<String> hadSinceDue = job -> {
+                Instance instance = view.instancesOf(job).get(decider);
+                return instance != null
+                        && !instance.getLeft()
+                        && instance.getLive()
+                        && instance.getLiveForMs() >= lateness.get().toMillis();
+            };
             if (hadSinceDue.test(pool)) {
                 return false;
             }

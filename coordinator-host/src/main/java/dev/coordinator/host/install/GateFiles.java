@@ -4,8 +4,8 @@ import dev.coordinator.command.UsageException;
 import dev.coordinator.host.service.GatedUnit;
 import dev.coordinator.host.service.GroupMember;
 import dev.coordinator.host.service.HostCommands;
+import dev.coordinator.host.service.InvocationLog;
 import dev.coordinator.host.service.ManagedService;
-import dev.coordinator.host.service.RunRecord;
 import dev.coordinator.host.service.TiedUnits;
 import dev.coordinator.host.service.UnitProperties;
 import dev.coordinator.host.service.UnsafeServiceException;
@@ -144,7 +144,7 @@ final class GateFiles {
                 plan.remove(folder + "/" + rule.getKey());
             }
             plan.remove(ProjectSteps.dropInOf(rule.getKey()));
-            plan.remove(RunRecord.dropInOf(rule.getKey()));
+            plan.remove(InvocationLog.dropInOf(rule.getKey()));
             plan.remove(rule.getValue());
         }
         return !rules.isEmpty();

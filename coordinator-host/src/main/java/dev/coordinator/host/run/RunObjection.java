@@ -6,16 +6,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Last check before a scheduled run, whose start the cluster has just confirmed: whether another job does its work. */
+/**
+ * Last check before a scheduled run, which can skip it. The cluster has just confirmed the start of that run.
+ *
+ * <p>{@code coordctl cron} needs it while an edit of a crontab has reached only some hosts. If the edit has renamed a job, the
+ * command would otherwise run twice: under the old name and under the new one.
+ */
 @FunctionalInterface
 public interface RunObjection {
 
     RunObjection NONE = (job, lateness) -> CompletableFuture.completedFuture(Optional.empty());
 
     /**
-     * Doesn't block. The future has the reason to skip the run, if there is one. It ends soon, and never fails.
+     * Returns at once. The future is empty if the run may start. It completes soon, and never fails.
      *
      * @param lateness returns the time since the run was due
      */
-    CompletableFuture<Optional<String>> against(Membership job, Supplier<Duration> lateness);
+    CompletableFuture<Optional<String>> reasonToSkip(Membership job, Supplier<Duration> lateness);
 }

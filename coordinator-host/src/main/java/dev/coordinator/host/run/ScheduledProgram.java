@@ -269,7 +269,7 @@ final class ScheduledProgram {
             return false;
         }
         CompletableFuture<Optional<String>> check =
-                objection.against(membership, () -> Duration.between(due, time.instant()));
+                objection.reasonToSkip(membership, () -> Duration.between(due, time.instant()));
         Optional<String> reason = term.await(check::isDone) ? check.join() : Optional.empty();
         if (reason.isPresent()) {
             alerts.accept("The run for " + due + " is skipped, because " + reason.get() + ".");

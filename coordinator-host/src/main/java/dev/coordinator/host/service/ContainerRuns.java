@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,40 +63,48 @@ public final class ContainerRuns {
     /** Returns the runs that have ended since the last look, and that a restart has followed or will follow. */
     public synchronized List<EndedRun> observe(ContainerLook look) throws InterruptedIOException {
         Optional<ContainerLook> earlier = last.filter(each -> each.id().equals(look.id()));
-        int added = Math.min(
-                MAX_ENDS, look.restarts() - earlier.map(ContainerLook::restarts).orElse(0));
-        List<EndedRun> ended = new ArrayList<>();
-        if (added > 0) {
-            List<Integer> statuses = added == 1 && !look.isRunning()
-                    ? List.of(look.exitStatus())
-                    : orNothing(() -> engine.lastExits(look.id(), added, commands));
-            // A run without a known status proves nothing, unless only a failure is followed by a restart.
-            Optional<String> unknown = Optional.of("an unknown status")
-                    .filter(text -> look.policy().equals("on-failure"));
-            for (int index = statuses.size() - added; index < statuses.size(); index++) {
-                ended.add(new EndedRun(
-                        ended.isEmpty() ? longestRun(earlier, look, added) : Duration.ZERO,
-                        index < 0 ? unknown : crashOf(statuses.get(index))));
-            }
+        int restarts = look.restarts() - earlier.map(ContainerLook::restarts).orElse(0);
+        List<EndedRun> ended = List.of();
+        if (restarts > 0) {
+            ended = endedBeforeRestarts(Math.min(restarts, MAX_ENDS), earlier, look);
         } else if (earlier.isPresent()
                 && earlier.get().isRunning()
                 && !earlier.get().startedAt().equals(look.startedAt())) {
-            crashBeforeCommand(earlier.get())
-                    .ifPresent(crash -> ended.add(new EndedRun(lastUptime, Optional.of(crash))));
+            Optional<String> crash = crashBeforeCommand(earlier.get());
+            ended = crash.isPresent() ? List.of(new EndedRun(lastUptime, crash)) : List.of();
         }
         last = Optional.of(look);
         lastUptime = look.uptime(commands.time().instant());
         return ended;
     }
 
-    private Duration longestRun(Optional<ContainerLook> earlier, ContainerLook look, int added) {
-        Optional<ContainerLook> beginning =
-                look.isRunning() ? earlier.filter(each -> added == 1 && each.isRunning()) : Optional.of(look);
-        return Comparators.max(
-                lastUptime,
-                beginning
-                        .map(each -> Duration.between(each.startedAt(), look.finishedAt()))
-                        .orElse(Duration.ZERO));
+    /** Returns one run for each restart by the container's policy. Only the length of the first one can be known. */
+    private List<EndedRun> endedBeforeRestarts(int count, Optional<ContainerLook> earlier, ContainerLook look)
+            throws InterruptedIOException {
+        List<Integer> statuses = count == 1 && !look.isRunning()
+                ? List.of(look.exitStatus())
+                : orNothing(() -> engine.lastExits(look.id(), count, commands));
+        // The engine may have forgotten the oldest ones. Such a run proves nothing, unless only a failure is restarted.
+        Optional<String> forgotten =
+                look.policy().equals("on-failure") ? Optional.of("an unknown status") : Optional.empty();
+        List<Optional<String>> crashes = new ArrayList<>(Collections.nCopies(count - statuses.size(), forgotten));
+        statuses.forEach(status -> crashes.add(crashOf(status)));
+
+        List<EndedRun> ended = new ArrayList<>();
+        ended.add(new EndedRun(lengthOfFirst(count, earlier, look), crashes.removeFirst()));
+        crashes.forEach(crash -> ended.add(new EndedRun(Duration.ZERO, crash)));
+        return ended;
+    }
+
+    /** The time that it has lasted at least. The engine shows the latest end, and the start of the latest run. */
+    private Duration lengthOfFirst(int count, Optional<ContainerLook> earlier, ContainerLook look) {
+        Duration shown = Duration.ZERO;
+        if (!look.isRunning()) {
+            shown = Duration.between(look.startedAt(), look.finishedAt());
+        } else if (count == 1 && earlier.isPresent() && earlier.get().isRunning()) {
+            shown = Duration.between(earlier.get().startedAt(), look.finishedAt());
+        }
+        return Comparators.max(lastUptime, shown);
     }
 
     /** A command has started it again. That follows a crash if no signal has preceded the end. Podman records no such signal. */

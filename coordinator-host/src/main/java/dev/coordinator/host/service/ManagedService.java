@@ -134,9 +134,7 @@ public final class ManagedService {
         List<String> results = new ArrayList<>();
         for (GroupMember member : Lists.reverse(members)) {
             try {
-                if (member instanceof SystemdUnit
-                        ? new UnitControl(member.subject(), commands).stopIfActive()
-                        : member.stopUninspected()) {
+                if (member.stopUninspected()) {
                     results.add("Stopped " + member.subject() + ", which has run without a lease.");
                 }
             } catch (IOException e) {

@@ -35,7 +35,7 @@ final class SystemdUnit implements GroupMember {
     private final HostCommands commands;
 
     /** Of its own service, or of the one that it starts, unless that is a member too. An inspection finds it. */
-    private volatile Optional<RunSource> record = Optional.empty();
+    private volatile Optional<InvocationSource> invocations = Optional.empty();
 
     SystemdUnit(String unit, HostCommands commands) {
         this.unit = unit;
@@ -123,11 +123,13 @@ final class SystemdUnit implements GroupMember {
 
     private synchronized void followRunsOf(UnitProperties service, ManagedService group) {
         String id = service.get("Id");
-        RunSource wanted =
-                RunLooks.isNeededBy(service) ? new RunLooks(id, group, commands) : new RunRecord(id, group, commands);
-        if (record.filter(present -> present.unit().equals(id) && present.getClass() == wanted.getClass())
+        InvocationSource wanted = InvocationPoller.isNeededBy(service)
+                ? new InvocationPoller(id, group, commands)
+                : new InvocationLog(id, group, commands);
+        if (invocations
+                .filter(present -> present.unit().equals(id) && present.getClass() == wanted.getClass())
                 .isEmpty()) {
-            record = Optional.of(wanted);
+            invocations = Optional.of(wanted);
         }
     }
 
@@ -248,21 +250,26 @@ final class SystemdUnit implements GroupMember {
     }
 
     @Override
+    public boolean stopUninspected() throws IOException {
+        return new UnitControl(unit, commands).stopIfActive();
+    }
+
+    @Override
     public void prepare() throws IOException {
-        if (record.isPresent()) {
-            record.get().prepare();
+        if (invocations.isPresent()) {
+            invocations.get().prepare();
         }
     }
 
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
         try {
-            if (record.isPresent()) {
-                record.get().begin();
+            if (invocations.isPresent()) {
+                invocations.get().begin();
             }
         } catch (InterruptedIOException e) {
             throw e;
-        } catch (IOException noRecord) {
+        } catch (IOException noLog) {
             // The service matters more than the count of its crashes. The next inspection reports this.
         }
         // The sockets come first, because systemd starts no socket of a running service.
@@ -283,11 +290,11 @@ final class SystemdUnit implements GroupMember {
         return UnitControl.stateBy(now)
                 .with(
                         willNeverFire(now) ? List.of(unit + " has elapsed, and will never start its job") : List.of(),
-                        record.isPresent() ? List.of(runsIn(record.get(), now)) : List.of());
+                        invocations.isPresent() ? List.of(runsIn(invocations.get(), now)) : List.of());
     }
 
-    private PartRuns runsIn(RunSource service, UnitProperties own) throws IOException {
-        RunSource.RunReading reading = service.read();
+    private PartRuns runsIn(InvocationSource service, UnitProperties own) throws IOException {
+        InvocationSource.InvocationReading reading = service.read();
         boolean isPaced = isService()
                 ? own.time("RestartUSec").orElse(POLLING_PAUSE).compareTo(POLLING_PAUSE) >= 0
                 : isTimer() || reading.longestPause().compareTo(IDLE_PAUSE) >= 0;
@@ -303,8 +310,8 @@ final class SystemdUnit implements GroupMember {
     /** A timer that has started its job once in this term may be meant to do no more. */
     private boolean willNeverFire(UnitProperties timer) throws IOException {
         return timer.is("SubState", "elapsed")
-                && record.isPresent()
-                && UnitProperties.of(commands, record.get().unit(), "InactiveExitTimestampMonotonic")
+                && invocations.isPresent()
+                && UnitProperties.of(commands, invocations.get().unit(), "InactiveExitTimestampMonotonic")
                                 .timestamp("InactiveExitTimestampMonotonic")
                         <= timer.timestamp("ActiveEnterTimestampMonotonic");
     }

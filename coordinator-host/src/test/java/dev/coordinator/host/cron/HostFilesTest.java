@@ -170,7 +170,7 @@ final class HostFilesTest {
                 alerts::add,
                 time);
 
-        assertThat(blind.against(membership(HOST.inPool("cron/new")), () -> LATENESS)
+        assertThat(blind.reasonToSkip(membership(HOST.inPool("cron/new")), () -> LATENESS)
                         .join())
                 .isEmpty();
         assertThat(alerts).singleElement().asString().contains("may run in both versions");
@@ -212,7 +212,7 @@ final class HostFilesTest {
     }
 
     private boolean objectsTo(String job) {
-        return edits.against(membership(HOST.inPool("cron/" + job)), () -> LATENESS)
+        return edits.reasonToSkip(membership(HOST.inPool("cron/" + job)), () -> LATENESS)
                 .join()
                 .isPresent();
     }

@@ -49,6 +49,22 @@ final class UnitStateTest {
         assertThat(host.changes()).noneMatch(command -> command.contains("journalctl"));
     }
 
+    /** Another text would let an upgrade reload systemd. */
+    @Test
+    void theDropInEscapesItsScriptsForSystemd() {
+        assertThat(root.resolve(InvocationLog.dropInOf(UNIT).substring(1))).hasContent("""
+                # Tells coordctl how each run has ended. Remove it with coordctl uninstall.
+                [Service]
+                ExecStartPre=-+/bin/sh -c 'test -e %1$s || exit 0; read now rest </proc/uptime; echo "$$now started" >>%1$s'
+                ExecStopPost=-+/bin/sh -c 'test -e %1$s -a -e %2$s || exit 0; read now rest </proc/uptime; result=$$SERVICE_RESULT; \\
+                  test "$$result" = success || case $$(%3$s list-jobs --no-legend -- "$$0") in *" stop "*|*" restart "*) result=stopped;; esac; \\
+                  echo "$$now $$result $$EXIT_STATUS" >>%1$s' %%n
+                """.formatted(
+                        "/run/coordctl-service/worker/worker.service.runs",
+                        "/run/coordctl/worker.service/lease",
+                        host.find("systemctl").orElseThrow()));
+    }
+
     @ParameterizedTest
     @CsvSource({"StandardOutput=truncate, false", "StandardError=truncate, false", "StandardOutput=append, true"})
     void aUnitThatTruncatesItsOutputGetsNoCommandAfterItsRun(String setting, boolean hasDropIn) throws IOException {
@@ -56,7 +72,7 @@ final class UnitStateTest {
 
         host.service("--unit=worker").inspect().members().get(0).member().prepare();
 
-        assertThat(Files.exists(root.resolve(RunRecord.dropInOf(UNIT).substring(1))))
+        assertThat(Files.exists(root.resolve(InvocationLog.dropInOf(UNIT).substring(1))))
                 .isEqualTo(hasDropIn);
     }
 

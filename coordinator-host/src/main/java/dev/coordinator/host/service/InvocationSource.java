@@ -5,15 +5,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Source of the starts and ends of one service. Safe for use by any thread. */
-sealed interface RunSource permits RunRecord, RunLooks {
+/**
+ * Source of the invocations of one service. That is systemd's word for the time from a start to its end, which the rest of this
+ * package calls a run. Safe for use by any thread.
+ */
+sealed interface InvocationSource permits InvocationLog, InvocationPoller {
 
     /**
      * What has happened since the last reading.
      *
      * @param longestPause between two runs, or since the last one
      */
-    record RunReading(List<EndedRun> ended, Duration uptime, Duration longestPause) {}
+    record InvocationReading(List<EndedRun> ended, Duration uptime, Duration longestPause) {}
 
     String unit();
 
@@ -23,5 +26,5 @@ sealed interface RunSource permits RunRecord, RunLooks {
     /** Forgets the earlier runs, before a start of the member. */
     void begin() throws IOException;
 
-    RunReading read() throws IOException;
+    InvocationReading read() throws IOException;
 }

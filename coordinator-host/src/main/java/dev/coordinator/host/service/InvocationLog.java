@@ -18,25 +18,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Record of the starts and ends of one service, which its unit writes through a drop-in in {@code /run}. systemd itself forgets the
- * result of a run when the next one begins, and its journal may be quiet or missing.
+ * File in which a service logs its own starts and ends, through a drop-in in {@code /run}. systemd forgets the result of an
+ * invocation when the next one begins, and its journal may be quiet or missing.
+ *
+ * <p>A line has the seconds since the boot, the event or systemd's result, and any exit status:
+ *
+ * <pre>
+ * 19.00 started
+ * 20.00 exit-code 3
+ * 21.00 started
+ * 22.00 stopped 143
+ * </pre>
  */
-public final class RunRecord implements RunSource {
+public final class InvocationLog implements InvocationSource {
 
     private static final String STARTED = "started";
     private static final String STOPPED = "stopped";
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** Both commands do nothing unless a coordctl has created the file. A unit with a job to stop hasn't crashed. */
-    @SuppressWarnings("InlineFormatString") // It is a whole file.
-    private static final String DROP_IN = """
-            # Tells coordctl how each run has ended. Remove it with coordctl uninstall.
-            [Service]
-            ExecStartPre=-+/bin/sh -c 'test -e %1$s || exit 0; read now rest </proc/uptime; echo "$$now started" >>%1$s'
-            ExecStopPost=-+/bin/sh -c 'test -e %1$s -a -e %2$s || exit 0; read now rest </proc/uptime; result=$$SERVICE_RESULT; \\
-              test "$$result" = success || case $$(%3$s list-jobs --no-legend -- "$$0") in *" stop "*|*" restart "*) result=stopped;; esac; \\
-              echo "$$now $$result $$EXIT_STATUS" >>%1$s' %%n
-            """;
+    /** Shell script before each start. It does nothing unless a coordctl has created the log. */
+    private static final String BEFORE_START = """
+            test -e {log} || exit 0; read now rest </proc/uptime; echo "$now started" >>{log}""";
+
+    /**
+     * Shell script after each end, with the name of the unit in {@code $0}. It also needs an open gate. If systemd has a job to stop
+     * or restart the unit, a failure is no crash, and is logged as "stopped".
+     */
+    private static final String AFTER_END = """
+            test -e {log} -a -e {gate} || exit 0; read now rest </proc/uptime; result=$SERVICE_RESULT;
+            test "$result" = success || case $({systemctl} list-jobs --no-legend -- "$0") in *" stop "*|*" restart "*) result=stopped;; esac;
+            echo "$now $result $EXIT_STATUS" >>{log}""";
 
     private final String unit;
     private final ManagedService group;
@@ -47,7 +58,7 @@ public final class RunRecord implements RunSource {
     private Optional<Duration> startedAt = Optional.empty();
     private Optional<Duration> endedAt = Optional.empty();
 
-    RunRecord(String unit, ManagedService group, HostCommands commands) {
+    InvocationLog(String unit, ManagedService group, HostCommands commands) {
         this.unit = unit;
         this.group = group;
         this.file = group.path(fileName());
@@ -71,8 +82,7 @@ public final class RunRecord implements RunSource {
     @Override
     public synchronized void prepare() throws IOException {
         Path dropIn = group.path(dropInOf(unit));
-        String text = DROP_IN.formatted(
-                fileName(), group.gate().lease(), commands.find("systemctl").orElse("systemctl"));
+        String text = dropInText();
         if (!Files.exists(dropIn) || !Files.readString(dropIn).equals(text)) {
             isLoaded = false;
             MoreFiles.createParentDirectories(dropIn);
@@ -87,6 +97,25 @@ public final class RunRecord implements RunSource {
         isLoaded = true;
     }
 
+    private String dropInText() {
+        return """
+                # Tells coordctl how each run has ended. Remove it with coordctl uninstall.
+                [Service]
+                ExecStartPre=%s
+                ExecStopPost=%s %%n
+                """.formatted(asUnitCommand(BEFORE_START), asUnitCommand(AFTER_END));
+    }
+
+    /** With the prefix -, systemd ignores a failure. With +, the script runs as root, outside the sandbox of the service. */
+    private String asUnitCommand(String script) {
+        String escaped = script.replace("$", "$$").replace("\n", " \\\n  ");
+        return "-+/bin/sh -c '"
+                + escaped.replace("{log}", fileName())
+                        .replace("{gate}", group.gate().lease())
+                        .replace("{systemctl}", commands.find("systemctl").orElse("systemctl"))
+                + "'";
+    }
+
     @Override
     public synchronized void begin() throws IOException {
         position = 0;
@@ -98,9 +127,9 @@ public final class RunRecord implements RunSource {
     }
 
     @Override
-    public synchronized RunReading read() throws IOException {
+    public synchronized InvocationReading read() throws IOException {
         if (!Files.exists(file)) {
-            return new RunReading(List.of(), Duration.ZERO, Duration.ZERO);
+            return new InvocationReading(List.of(), Duration.ZERO, Duration.ZERO);
         }
         List<EndedRun> ended = new ArrayList<>();
         Duration longestPause = Duration.ZERO;
@@ -121,7 +150,7 @@ public final class RunRecord implements RunSource {
             }
         }
         Duration now = sinceBoot(group);
-        return new RunReading(ended, since(startedAt, now), Comparators.max(longestPause, since(endedAt, now)));
+        return new InvocationReading(ended, since(startedAt, now), Comparators.max(longestPause, since(endedAt, now)));
     }
 
     /** A line that is written while a long file is emptied is lost. */
@@ -142,8 +171,10 @@ public final class RunRecord implements RunSource {
     }
 
     private static Optional<String> crashOf(String result, List<String> words) {
-        return Optional.of(words.size() > 2 ? "status " + words.get(2) : "result " + result)
-                .filter(text -> !result.equals("success"));
+        if (result.equals("success")) {
+            return Optional.empty();
+        }
+        return Optional.of(words.size() > 2 ? "status " + words.get(2) : "result " + result);
     }
 
     private static Duration since(Optional<Duration> earlier, Duration time) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The runs of a service that must not get the commands of a {@link RunRecord}, from a series of looks at its state. systemd forgets
- * the result of a run when the next one begins, so that of a run which ends between two looks may be unknown.
+ * Source of invocations that polls systemd, for a service that must not get the commands of an {@link InvocationLog}. systemd forgets
+ * the result of an invocation when the next one begins. So the result of one that ends between two looks may be unknown.
  */
-final class RunLooks implements RunSource {
+final class InvocationPoller implements InvocationSource {
 
     /** More ends in one look change no verdict. */
     private static final int MAX_ENDS = 10;
@@ -31,7 +31,7 @@ final class RunLooks implements RunSource {
     private final HostCommands commands;
     private Optional<UnitLook> last = Optional.empty();
 
-    RunLooks(String unit, ManagedService group, HostCommands commands) {
+    InvocationPoller(String unit, ManagedService group, HostCommands commands) {
         this.unit = unit;
         this.group = group;
         this.commands = commands;
@@ -47,10 +47,10 @@ final class RunLooks implements RunSource {
         return unit;
     }
 
-    /** The unit may have had a record before it was changed. */
+    /** The unit may have had a log before it was changed. */
     @Override
     public void prepare() throws IOException {
-        if (Files.deleteIfExists(group.path(RunRecord.dropInOf(unit)))) {
+        if (Files.deleteIfExists(group.path(InvocationLog.dropInOf(unit)))) {
             commands.run("systemctl", "daemon-reload");
         }
     }
@@ -62,7 +62,7 @@ final class RunLooks implements RunSource {
     }
 
     @Override
-    public synchronized RunReading read() throws IOException {
+    public synchronized InvocationReading read() throws IOException {
         UnitProperties shown = properties();
         UnitLook look = lookAt(shown);
         UnitLook earlier = last.orElse(look);
@@ -72,10 +72,10 @@ final class RunLooks implements RunSource {
         if (look.hasEnded() && (isNewRun || !earlier.hasEnded())) {
             ended.add(new EndedRun(look.end().minus(look.start()).abs(), crashIn(shown)));
         }
-        Duration now = RunRecord.sinceBoot(group);
+        Duration now = InvocationLog.sinceBoot(group);
         return look.hasEnded()
-                ? new RunReading(ended, Duration.ZERO, now.minus(look.end()))
-                : new RunReading(ended, now.minus(look.start()), Duration.ZERO);
+                ? new InvocationReading(ended, Duration.ZERO, now.minus(look.end()))
+                : new InvocationReading(ended, now.minus(look.start()), Duration.ZERO);
     }
 
     /** A run without a known result proves nothing, unless only a failure is followed by a restart. */
@@ -86,17 +86,19 @@ final class RunLooks implements RunSource {
             return List.of();
         }
         Optional<String> crash =
-                Optional.of("an unknown status").filter(text -> !shown.is("Restart", "always", "on-success"));
+                shown.is("Restart", "always", "on-success") ? Optional.empty() : Optional.of("an unknown status");
         return Collections.nCopies(
                 unseen, new EndedRun(look.start().minus(earlier.start()).dividedBy(restarts), crash));
     }
 
     private static Optional<String> crashIn(UnitProperties shown) {
+        if (shown.is("Result", "success", "exec-condition")) {
+            return Optional.empty();
+        }
         return Optional.of(
-                        shown.is("ExecMainStatus", "", "0")
-                                ? "result " + shown.get("Result")
-                                : "status " + shown.get("ExecMainStatus"))
-                .filter(text -> !shown.is("Result", "success", "exec-condition"));
+                shown.is("ExecMainStatus", "", "0")
+                        ? "result " + shown.get("Result")
+                        : "status " + shown.get("ExecMainStatus"));
     }
 
     private UnitProperties properties() throws IOException {
