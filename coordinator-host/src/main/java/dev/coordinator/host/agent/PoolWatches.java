@@ -51,7 +51,12 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
 
     @Override
     public void lastLongPollEnded(String pool) {
-        loop.execute(() -> Optional.ofNullable(watches.get(pool)).ifPresent(PoolWatch::closeLater));
+        loop.execute(() -> {
+            PoolWatch watch = watches.get(pool);
+            if (watch != null) {
+                watch.closeLater();
+            }
+        });
     }
 
     private final class PoolWatch extends ClientCall.Listener<WatchResponse> {

@@ -211,7 +211,10 @@ final class ProcessWatches implements AutoCloseable {
 
     /** The cluster has confirmed that an incarnation has ended. */
     synchronized void left(IncarnationKey key) {
-        Optional.ofNullable(watches.get(key)).ifPresent(this::drop);
+        WatchedIncarnation watch = watches.get(key);
+        if (watch != null) {
+            drop(watch);
+        }
     }
 
     private synchronized void exited(WatchedIncarnation watch) {
@@ -226,7 +229,10 @@ final class ProcessWatches implements AutoCloseable {
 
     /** The work of this incarnation may continue in another process, so it is never watched again. */
     private void markShared(IncarnationKey key) {
-        Optional.ofNullable(watches.get(key)).ifPresent(this::drop);
+        WatchedIncarnation watch = watches.get(key);
+        if (watch != null) {
+            drop(watch);
+        }
         if (!unwatched.containsKey(key) || unwatched.get(key).isPresent()) {
             rememberUnwatched(key, Optional.empty());
             reporter.accept("not watching " + key + ": " + SHARED_INCARNATION);

@@ -256,7 +256,9 @@ final class UpstreamConnection {
     List<ManagedChannel> close() {
         closed = true;
         List<ManagedChannel> connecting = race.map(ConnectionRace::cancel).orElse(List.of());
-        race.ifPresent(cancelled -> raceFailed("the agent is stopping"));
+        if (race.isPresent()) {
+            raceFailed("the agent is stopping");
+        }
         List<ManagedChannel> all = Stream.of(draining.stream(), connecting.stream(), probed.stream(), current.stream())
                 .flatMap(channels -> channels)
                 .toList();

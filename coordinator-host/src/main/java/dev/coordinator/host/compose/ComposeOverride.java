@@ -64,9 +64,10 @@ final class ComposeOverride {
         List<Path> existing = existingIn(folder);
         Set<String> own = existing.size() == 1 ? servicesIfOwn(existing.get(0), slice) : Set.of();
         this.listed = own;
-        this.file = folder.mainFile()
-                .filter(main -> (existing.isEmpty() || !own.isEmpty()) && Files.isWritable(folder.path()))
-                .map(main -> existing.isEmpty() ? overrideOf(folder, main) : existing.get(0));
+        boolean mayWrite = (existing.isEmpty() || !own.isEmpty()) && Files.isWritable(folder.path());
+        this.file = mayWrite
+                ? folder.mainFile().map(main -> existing.isEmpty() ? overrideOf(folder, main) : existing.get(0))
+                : Optional.empty();
         List<String> working = List.of();
         ComposeConfig read;
         try {

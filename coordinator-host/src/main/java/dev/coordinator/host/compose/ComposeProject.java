@@ -332,7 +332,7 @@ public final class ComposeProject implements GroupMember {
             }
         }
         new ProjectMounts(unit(), commands).late().forEach(mount -> lacking.add("the mount " + mount));
-        return Optional.of(subject() + " lacks " + String.join(", ", lacking)).filter(text -> !lacking.isEmpty());
+        return lacking.isEmpty() ? Optional.empty() : Optional.of(subject() + " lacks " + String.join(", ", lacking));
     }
 
     @Override

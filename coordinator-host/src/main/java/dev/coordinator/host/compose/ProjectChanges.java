@@ -133,10 +133,12 @@ public final class ProjectChanges {
 
     /** The commands that stop the containers with the former name for good. Otherwise two copies would use the same folders. */
     public List<List<String>> retirement() {
+        if (renamed.isEmpty()) {
+            return List.of();
+        }
         return Stream.of(
                         ContainerEngine.DOCKER.command("update", "--restart=no"),
                         ContainerEngine.DOCKER.command("stop"))
-                .filter(command -> !renamed.isEmpty())
                 .map(command -> Stream.concat(command.stream(), renamed.stream().map(ProjectContainer::name))
                         .toList())
                 .toList();

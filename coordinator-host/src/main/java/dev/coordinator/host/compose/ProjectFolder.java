@@ -59,9 +59,10 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
 
     /** The name that Compose 1 uses; empty if it refers to other variables. */
     Optional<String> projectName() {
-        return Optional.of(settings.getOrDefault("COMPOSE_PROJECT_NAME", String.valueOf(realPath.getFileName())))
-                .filter(name -> !name.contains("${"))
-                .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^\\w-]", ""));
+        String name = settings.getOrDefault("COMPOSE_PROJECT_NAME", String.valueOf(realPath.getFileName()));
+        return name.contains("${")
+                ? Optional.empty()
+                : Optional.of(name.toLowerCase(Locale.ROOT).replaceAll("[^\\w-]", ""));
     }
 
     List<String> profiles() {

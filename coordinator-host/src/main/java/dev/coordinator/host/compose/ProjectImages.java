@@ -37,8 +37,11 @@ record ProjectImages(Map<String, EngineData> present, Set<String> built, Set<Str
         }
         Map<String, EngineData> found = find(names.values().stream().distinct().toList(), commands);
         Map<String, EngineData> present = new TreeMap<>();
-        names.forEach((service, name) ->
-                Optional.ofNullable(found.get(name)).ifPresent(image -> present.put(service, image)));
+        names.forEach((service, name) -> {
+            if (found.containsKey(name)) {
+                present.put(service, found.get(name));
+            }
+        });
         Set<String> missing = Sets.difference(new TreeSet<>(names.values()), found.keySet());
         return new ProjectImages(
                 present,

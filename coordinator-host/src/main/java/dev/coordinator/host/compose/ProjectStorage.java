@@ -51,7 +51,9 @@ public final class ProjectStorage {
         Map<String, Risk> risks = new TreeMap<>();
         for (String service : config.startedServices()) {
             List<ContainerMount> mounts = new ArrayList<>(config.mounts(service));
-            Optional.ofNullable(images.get(service)).ifPresent(image -> mounts.addAll(volumesOf(image, service)));
+            if (images.containsKey(service)) {
+                mounts.addAll(volumesOf(images.get(service), service));
+            }
             for (ContainerMount mount : mounts) {
                 if (isLocal(mount)) {
                     Risk risk = HostStorage.riskOf(mount, service);

@@ -466,10 +466,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
 
     /** Returns the host with the label of its site, which the client would add later, and checks that all labels fit. */
     private Member withSite(Member host) {
-        Member located = context.site()
-                .filter(site -> !host.labels().containsKey(OwnSite.LABEL))
-                .map(site -> host.label(OwnSite.LABEL, site))
-                .orElse(host);
+        Member located = host.labels().containsKey(OwnSite.LABEL)
+                ? host
+                : context.site().map(site -> host.label(OwnSite.LABEL, site)).orElse(host);
         if (located.labels().size() > MAX_LABELS + 1) {
             throw new UsageException("--label may be given at most " + (MAX_LABELS - 1)
                     + " times on a host with a site, because the site is a label too.");

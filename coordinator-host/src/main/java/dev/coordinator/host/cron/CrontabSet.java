@@ -132,10 +132,8 @@ final class CrontabSet {
 
     /** Whether a job that {@link #jobs} lacks was really removed. Otherwise its line or its file may only be wrong. */
     boolean confirmsRemovalOf(String key) {
-        return directoryProblem.isEmpty()
-                && Optional.ofNullable(files.get(fileOf(key)))
-                        .map(FollowedCrontab::isComplete)
-                        .orElse(true);
+        FollowedCrontab file = files.get(fileOf(key));
+        return directoryProblem.isEmpty() && (file == null || file.isComplete());
     }
 
     /** Returns the key of the job whose pool this is; empty for a pool of something else. */
@@ -143,9 +141,7 @@ final class CrontabSet {
         if (directory.isEmpty()) {
             return specs.jobOf(pool);
         }
-        return Optional.of(pool)
-                .filter(candidate -> candidate.startsWith(specs.pool("")))
-                .map(candidate -> candidate.substring(specs.pool("").length()))
+        return specs.belowPrefix(pool)
                 .filter(key -> CrontabDirectory.isCrontabName(fileOf(key)) && JobNames.isValid(nameOf(key)));
     }
 

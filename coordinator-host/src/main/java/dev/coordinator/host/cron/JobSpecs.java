@@ -179,10 +179,13 @@ record JobSpecs(
 
     /** Returns the name of the job whose pool this is; empty for a pool of something else. */
     Optional<String> jobOf(String pool) {
-        return Optional.of(pool)
-                .filter(candidate -> candidate.startsWith(pool("")))
-                .map(candidate -> candidate.substring(pool("").length()))
-                .filter(JobNames::isValid);
+        return belowPrefix(pool).filter(JobNames::isValid);
+    }
+
+    /** Returns what follows the prefix and its slash; empty for a pool with another prefix. */
+    Optional<String> belowPrefix(String pool) {
+        String prefix = pool("");
+        return pool.startsWith(prefix) ? Optional.of(pool.substring(prefix.length())) : Optional.empty();
     }
 
     private Member member(String name) {

@@ -66,9 +66,10 @@ final class LineNeeds {
         LineNeeds line = new LineNeeds(variables, new FileAccess(otherUser.map(Account::uid)));
         otherUser.ifPresent(user -> line.needs.add(new UserNeed(user.name(), accounts)));
         // Unless the crontab sets HOME, a job without a home directory starts in the root directory.
-        Optional.ofNullable(entry.variables().get("HOME"))
-                .filter(home -> home.startsWith("/"))
-                .ifPresent(home -> line.needs.add(new DirectoryNeed(home, line.access)));
+        String home = entry.variables().getOrDefault("HOME", "");
+        if (home.startsWith("/")) {
+            line.needs.add(new DirectoryNeed(home, line.access));
+        }
         String shell = entry.variables().getOrDefault("SHELL", "/bin/sh");
         line.addProgram(shell, Optional.empty());
         // After ||, the author may have provided for a program that is missing.
@@ -83,9 +84,10 @@ final class LineNeeds {
         if (beginning.lookingAt()) {
             Optional<String> directory = Optional.ofNullable(beginning.group("directory"));
             directory.ifPresent(each -> needs.add(new DirectoryNeed(each, access)));
-            Optional.ofNullable(beginning.group("program"))
-                    .filter(program -> !BUILT_IN.matcher(program).matches())
-                    .ifPresent(program -> addProgram(program, directory));
+            String program = beginning.group("program");
+            if (program != null && !BUILT_IN.matcher(program).matches()) {
+                addProgram(program, directory);
+            }
         }
     }
 

@@ -41,7 +41,7 @@ record NameComment(String text, boolean isOfTool) {
      */
     Optional<String> jobName() {
         if (!isOfTool) {
-            return Optional.of(text).filter(JobNames::isValid);
+            return JobNames.isValid(text) ? Optional.of(text) : Optional.empty();
         }
         String hyphenated = text.replaceAll("\\h+", "-");
         if (JobNames.isValid(hyphenated)) {

@@ -31,7 +31,7 @@ final class OtherCrontab {
         boolean isElsewhere = crontab.jobs().keySet().stream()
                 .map(job -> files.getOrDefault(host.pool() + "/" + job, ""))
                 .anyMatch(file -> !file.isEmpty() && !file.equals(JobSpecs.placeOf(path)));
-        return risk.filter(any -> isElsewhere);
+        return isElsewhere ? risk : Optional.empty();
     }
 
     /** The cluster knows no commands. So only an equal file or a derived name shows that two files are related. */

@@ -206,8 +206,9 @@ final class CycleInstance {
     private RoleNotice deny(boolean isPrompt) {
         boolean canProveStop = isPrompt && unreadNamings.get() == 0 && nowMillis() >= readableUntil.get();
         long namingsBefore = namings;
-        Optional<String> other = Optional.of(latest.getPrimary().getInstanceId())
-                .filter(id -> !id.isEmpty() && !id.equals(identity.instanceId()));
+        String primary = latest.getPrimary().getInstanceId();
+        Optional<String> other =
+                primary.isEmpty() || primary.equals(identity.instanceId()) ? Optional.empty() : Optional.of(primary);
         return new RoleNotice(other, wasRead -> {
             if (canProveStop && wasRead.getAsBoolean()) {
                 recordStop(namingsBefore);

@@ -201,7 +201,7 @@ public final class GuardedProcess {
     }
 
     private synchronized void noteGuardFailure(String reason) {
-        guardFailure = Optional.of(reason).filter(any -> !wasAskedToStop);
+        guardFailure = wasAskedToStop ? Optional.empty() : Optional.of(reason);
     }
 
     private synchronized void markEnded() {
@@ -318,7 +318,7 @@ public final class GuardedProcess {
      */
     synchronized void stop(Optional<String> preferredSignal, long kill) {
         Optional<String> signal = spec.stopSignal().or(() -> preferredSignal);
-        stopWith(signal.filter(any -> isAlive()).orElse("TERM"), kill);
+        stopWith(isAlive() ? signal.orElse("TERM") : "TERM", kill);
     }
 
     /** Kills all work now. It reads no clock. */

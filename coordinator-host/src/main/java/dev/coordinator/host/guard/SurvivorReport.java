@@ -40,12 +40,11 @@ public final class SurvivorReport {
         if (reported.containsKey(program)) {
             return;
         }
-        program.service()
-                .ifPresentOrElse(
-                        service -> addService(program, service.whyNotEnded()),
-                        () -> program.survivors().stream()
-                                .findFirst()
-                                .ifPresent(survivor -> addProcess(program, survivor)));
+        if (program.service().isPresent()) {
+            addService(program, program.service().get().whyNotEnded());
+        } else {
+            program.survivors().stream().findFirst().ifPresent(survivor -> addProcess(program, survivor));
+        }
     }
 
     private void addProcess(GuardedProcess program, ProcessStat survivor) {
@@ -68,7 +67,9 @@ public final class SurvivorReport {
     public void remove(GuardedProcess program) {
         if (reported.remove(program) != null) {
             publish();
-            program.service().ifPresent(service -> veto.setVeto(Optional.empty()));
+            if (program.service().isPresent()) {
+                veto.setVeto(Optional.empty());
+            }
             alerts.accept("The processes that could not be stopped have ended.");
         }
     }

@@ -131,9 +131,11 @@ final class FreedWork {
 
     /** Says how to undo the steps. Call it after them. */
     Optional<String> advice() {
+        if (undoCommands.isEmpty()) {
+            return Optional.empty();
+        }
         return Optional.of(
-                        "What no lease controls any more stays off at a boot. If no other host runs it, enable it with: "
-                                + String.join("; ", undoCommands))
-                .filter(text -> !undoCommands.isEmpty());
+                "What no lease controls any more stays off at a boot. If no other host runs it, enable it with: "
+                        + String.join("; ", undoCommands));
     }
 }

@@ -94,7 +94,9 @@ final class GroupWarnings {
     List<Risk> risks() throws IOException, InterruptedException {
         List<Risk> risks = new ArrayList<>(group.risks(plan));
         risks.addAll(omittedMembers());
-        arguments.value("--on-standby").ifPresent(hook -> risks.add(ServiceOptions.RISK_OF_STANDBY_HOOK));
+        if (arguments.value("--on-standby").isPresent()) {
+            risks.add(ServiceOptions.RISK_OF_STANDBY_HOOK);
+        }
         for (FloatingAddress address : group.members(FloatingAddress.class)) {
             // A host may become primary during the probe.
             Optional<String> neighbour =
@@ -166,8 +168,10 @@ final class GroupWarnings {
     }
 
     static Optional<String> aboutBoot(TiedUnit tie) {
+        if (!tie.isDependency()) {
+            return Optional.empty();
+        }
         return tie.bootCommand()
-                .filter(command -> tie.isDependency())
                 .map(command -> "A standby doesn't start " + tie.name()
                         + " at boot. If standbys need it, as for --health-command, run: " + command);
     }

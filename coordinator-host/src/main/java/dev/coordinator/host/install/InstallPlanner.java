@@ -386,7 +386,7 @@ final class InstallPlanner {
     }
 
     private static Optional<String> otherThanRoot(String user) {
-        return Optional.of(user).filter(name -> !name.equals("root"));
+        return user.equals("root") ? Optional.empty() : Optional.of(user);
     }
 
     private static byte[] bytes(String text) {

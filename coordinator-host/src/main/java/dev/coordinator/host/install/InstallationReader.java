@@ -1,5 +1,6 @@
 package dev.coordinator.host.install;
 
+import com.google.common.primitives.Booleans;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.DurationConverter;
@@ -83,12 +84,10 @@ final class InstallationReader {
         this.cluster = cluster;
         this.commands = commands;
         this.request = request;
-        long kinds = Stream.of(
-                        request.service().isPresent(),
-                        request.work().crontab().isPresent(),
-                        request.work().isAgent())
-                .filter(isGiven -> isGiven)
-                .count();
+        int kinds = Booleans.countTrue(
+                request.service().isPresent(),
+                request.work().crontab().isPresent(),
+                request.work().isAgent());
         if (kinds > 1 || (kinds == 0 && request.others().isEmpty())) {
             throw new UsageException("Give the members of a group (--unit, --floating-ip, --compose, --container),"
                     + " or --crontab, or --agent, or a command after --.");
@@ -295,10 +294,10 @@ final class InstallationReader {
 
     /** The unit has another directory and another PATH than this shell. */
     private String programFile(String program) {
-        Path file = Path.of(program).toAbsolutePath().normalize();
-        return (program.contains("/")
-                        ? Optional.of(file.toString()).filter(any -> Files.isExecutable(file))
-                        : commands.find(program))
+        String name = program.contains("/")
+                ? Path.of(program).toAbsolutePath().normalize().toString()
+                : program;
+        return commands.find(name)
                 .orElseThrow(() -> new UsageException("This host has no program " + program
                         + " that systemd could start." + " Give the path of an executable file."));
     }

@@ -87,7 +87,9 @@ final class InstalledInstances {
             if (marked.filter(Instance::getLive).isPresent()) {
                 return false; // Another host may use the id, and must not be replaced.
             }
-            marked.ifPresent(instance -> removeLabel(cluster, member));
+            if (marked.isPresent()) {
+                removeLabel(cluster, member);
+            }
             return true;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode() == Status.Code.NOT_FOUND;

@@ -70,7 +70,7 @@ final class ProgramNotifications implements HangDetector {
             latestPingNanos = Optional.of(time.nanoTime());
         } else if (line.startsWith("STATUS=")) {
             String text = SanitizedText.of(line.substring("STATUS=".length()));
-            status = Optional.of(Ascii.truncate(text, MAX_STATUS_LENGTH, "...")).filter(any -> !text.isEmpty());
+            status = text.isEmpty() ? Optional.empty() : Optional.of(Ascii.truncate(text, MAX_STATUS_LENGTH, "..."));
             onStatus.run();
         }
     }

@@ -93,9 +93,10 @@ public final class UnitNotifier implements AutoCloseable {
         String process = variables.apply("WATCHDOG_PID");
         boolean isOwn = process.isEmpty()
                 || process.equals(Long.toString(ProcessHandle.current().pid()));
-        return Optional.ofNullable(Longs.tryParse(variables.apply("WATCHDOG_USEC")))
-                .filter(micros -> isOwn && micros > 0)
-                .map(micros -> Duration.of(micros, ChronoUnit.MICROS));
+        Long micros = Longs.tryParse(variables.apply("WATCHDOG_USEC"));
+        return isOwn && micros != null && micros > 0
+                ? Optional.of(Duration.of(micros, ChronoUnit.MICROS))
+                : Optional.empty();
     }
 
     /** The library that it has loaded. */

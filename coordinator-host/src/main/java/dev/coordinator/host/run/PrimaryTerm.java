@@ -198,10 +198,16 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private void runOnPrimaryHook(ProcessSpec hook) {
         Optional<GuardedProcess> ended =
                 keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()), NO_TIMEOUT);
-        ended.filter(process -> process.exitStatus() != 0)
-                .ifPresent(process -> notices.hookFailed("on-primary hook exited with " + process.exitStatus()));
-        ended.filter(process -> !process.wasCutOff())
-                .ifPresent(process -> reportLeftovers("on-primary hook", hook, process));
+        if (ended.isEmpty()) {
+            return;
+        }
+        GuardedProcess process = ended.get();
+        if (process.exitStatus() != 0) {
+            notices.hookFailed("on-primary hook exited with " + process.exitStatus());
+        }
+        if (!process.wasCutOff()) {
+            reportLeftovers("on-primary hook", hook, process);
+        }
     }
 
     private void reportLeftovers(String subject, ProcessSpec spec, GuardedProcess ended) {
@@ -306,7 +312,9 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         Optional<GuardedProcess> process = keepTrying(
                 () -> processes.runCommand(disguisedWork.inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
         process.ifPresent(this::noteStart);
-        startFailure().ifPresent(reason -> stopFor(StopReason.UNGUARDED));
+        if (startFailure().isPresent()) {
+            stopFor(StopReason.UNGUARDED);
+        }
         return process.map(
                 ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
     }

@@ -78,7 +78,7 @@ final class ProgramWork implements SupervisedWork {
     private synchronized void noteDefect(Optional<String> defect) {
         if (awaited.isPresent()) {
             reportDefect(defect);
-            labels.ifPresent(own -> own.setStillStarting(detector.timeToPass().filter(time -> defect.isEmpty())));
+            labels.ifPresent(own -> own.setStillStarting(defect.isEmpty() ? detector.timeToPass() : Optional.empty()));
         }
     }
 

@@ -243,10 +243,9 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private List<Risk> risks() {
-        return command.stream()
-                .limit(1)
-                .flatMap(program -> DelegatedWork.riskOf(program).stream())
-                .toList();
+        return command.isEmpty()
+                ? List.of()
+                : DelegatedWork.riskOf(command.get(0)).stream().toList();
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
@@ -297,9 +296,10 @@ public final class RunCommand extends CliCommand implements UnitCommand {
             unit = UnitNotifier.open(context::environmentVariable, log.get()::alert, context.time());
         }
         Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
-        DelegatedWork.warningFor(String.join(" ", command))
-                .filter(warning -> !accept.names().contains(DelegatedWork.RISK))
-                .ifPresent(warning -> log.get().alert("Warning: " + warning + "."));
+        if (!accept.names().contains(DelegatedWork.RISK)) {
+            DelegatedWork.warningFor(String.join(" ", command))
+                    .ifPresent(warning -> log.get().alert("Warning: " + warning + "."));
+        }
         Path root = StateRoots.of(context).usable(wanted, pool, instance, this::report);
         if (!root.equals(wanted)) {
             setup = setup(root, job, budget);
@@ -417,8 +417,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         return GroupRunner.of(
                 service.get(),
                 new GroupChecks(preference, liveness, readiness),
-                options.onStandby(Map.of()).map(hook -> ServiceOptions.RISK_OF_STANDBY_HOOK).stream()
-                        .toList(),
+                options.onStandby(Map.of()).isPresent() ? List.of(ServiceOptions.RISK_OF_STANDBY_HOOK) : List.of(),
                 unit,
                 this::report,
                 log.get()::alert,
@@ -447,9 +446,9 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private List<StartNeed> startNeeds(List<HangDetector> detectors) {
         List<StartNeed> needs = new ArrayList<>();
-        command.stream()
-                .findFirst()
-                .ifPresent(program -> needs.add(new ProgramNeed(program, searchPath(), FileAccess.OWN)));
+        if (!command.isEmpty()) {
+            needs.add(new ProgramNeed(command.get(0), searchPath(), FileAccess.OWN));
+        }
         detectors.forEach(detector -> needs.addAll(detector.needs()));
         return needs;
     }
@@ -461,7 +460,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                     options.stopTimeout(),
                     () -> service.map(each -> ServiceStopTime.wanted(each.plan()))
                             .orElse(StopTimeBudget.DEFAULT),
-                    LeaseSettings.expected(context, pool, Optional.of(statedTtl).filter(ttl -> !ttl.isZero())),
+                    LeaseSettings.expected(
+                            context, pool, statedTtl.isZero() ? Optional.empty() : Optional.of(statedTtl)),
                     () -> LeaseSettings.current(context, pool),
                     RunCommand::readInBackground);
         } catch (IllegalArgumentException e) {

@@ -13,6 +13,7 @@ import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.host.guard.GuardedService;
 import dev.coordinator.host.guard.ProcessSpec;
 import dev.coordinator.host.guard.ProgramGuard;
 import dev.coordinator.host.guard.StopBudgets;
@@ -178,12 +179,9 @@ final class RunExecution {
     }
 
     private static String forcedWork(RunConfig runConfig) {
-        return runConfig
-                .program()
-                .service()
-                .filter(service -> service.plan().gate().isForced())
-                .map(service -> "; the service runs here without a lease, by force-start")
-                .orElse("");
+        Optional<GuardedService> service = runConfig.program().service();
+        boolean isForced = service.isPresent() && service.get().plan().gate().isForced();
+        return isForced ? "; the service runs here without a lease, by force-start" : "";
     }
 
     private synchronized String role() {

@@ -48,8 +48,8 @@ final class RunningJobWait {
         Optional<StandbyReason> request = membership.stopReason(epoch);
         boolean waits = request.equals(Optional.of(StandbyReason.STEP_DOWN)) && job.isPresent() && isPermitted();
         hasWaited = true;
-        report(job.filter(name -> waits));
-        return request.filter(reason -> !waits);
+        report(waits ? job : Optional.empty());
+        return waits ? Optional.empty() : request;
     }
 
     /** The response that cancels a move arrives a moment before the membership shows that. It doesn't end the wait. */

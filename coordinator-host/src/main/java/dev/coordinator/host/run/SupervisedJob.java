@@ -165,9 +165,8 @@ public final class SupervisedJob {
 
     /** Names the process of an earlier coordctl process because of which this host can't join the job's pool. */
     public synchronized Optional<HostProblem> problem() {
-        return survivorOfEarlierProcess
-                .filter(text -> execution.filter(RunExecution::hasJoined).isEmpty())
-                .map(SurvivorReport::problem);
+        boolean hasJoined = execution.filter(RunExecution::hasJoined).isPresent();
+        return hasJoined ? Optional.empty() : survivorOfEarlierProcess.map(SurvivorReport::problem);
     }
 
     public boolean hasEnded() {
@@ -212,7 +211,7 @@ public final class SupervisedJob {
             if (incarnation.isEmpty() && supervisor.awaitEndingSignal(Duration.ZERO)) {
                 return false;
             }
-            if (waitsUntilNanos.stream().anyMatch(until -> host.context().time().nanoTime() - until < 0)) {
+            if (waitsUntilNanos.isPresent() && host.context().time().nanoTime() - waitsUntilNanos.getAsLong() < 0) {
                 return true;
             }
             try {

@@ -111,7 +111,7 @@ final class Supervisor implements PrimaryListener {
      */
     synchronized void onSignal(String name) {
         Duration patience = runConfig.surroundings().jobPatience();
-        Optional<String> job = currentTerm.flatMap(term -> runConfig.runningJob());
+        Optional<String> job = currentTerm.isPresent() ? runConfig.runningJob() : Optional.empty();
         if (job.isPresent() && !patience.isZero() && signals.postpone(name)) {
             signalNanos = time.nanoTime();
             runConfig.job().ifPresent(ScheduledProgram::finish);
@@ -250,10 +250,10 @@ final class Supervisor implements PrimaryListener {
     }
 
     private Duration timeToRest() {
-        return currentTerm
-                .flatMap(term -> runConfig.job())
-                .map(ScheduledProgram::untilNextSecond)
-                .orElse(awaitsLongerLease ? POLL_INTERVAL : idleTime().orElse(REST_INTERVAL));
+        if (currentTerm.isPresent() && runConfig.job().isPresent()) {
+            return runConfig.job().get().untilNextSecond();
+        }
+        return awaitsLongerLease ? POLL_INTERVAL : idleTime().orElse(REST_INTERVAL);
     }
 
     /** How long it may rest, unless it must poll: for a job, for the end of a job that a stop waits for, or for a daemon. */
@@ -326,7 +326,7 @@ final class Supervisor implements PrimaryListener {
      */
     private Optional<Duration> usableFirstLease(Lease lease, StopTimeBudget wanted) {
         boolean isFirst = served.filter(lease.epoch()::equals).isEmpty();
-        return Optional.of(lease.remaining()).filter(remaining -> isFirst && wanted.mayBeCappedFor(remaining));
+        return isFirst && wanted.mayBeCappedFor(lease.remaining()) ? Optional.of(lease.remaining()) : Optional.empty();
     }
 
     /** Why the term of this epoch must end, apart from the deadline of its lease. */
@@ -344,7 +344,7 @@ final class Supervisor implements PrimaryListener {
             // A schedule can't rest without events. So after a cancelled move, it continues in a new term.
             boolean wouldRest = runConfig.job().filter(job -> !job.isBusy()).isPresent();
             return jobWait.reasonToStop(standbyReason)
-                    .or(() -> Optional.of(standbyReason).filter(reason -> wouldRest))
+                    .or(() -> wouldRest ? Optional.of(standbyReason) : Optional.empty())
                     .map(StopReason::of);
         }
         return isJobGone(membership) ? Optional.of(StopReason.JOB_REMOVED) : Optional.empty();

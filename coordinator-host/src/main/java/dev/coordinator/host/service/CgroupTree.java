@@ -87,9 +87,8 @@ public final class CgroupTree {
 
     /** Returns the cgroup that systemd shows for a unit, if it has one. */
     Optional<Path> shownIn(UnitProperties unit) {
-        return Optional.of(unit.get("ControlGroup"))
-                .filter(shown -> !shown.isEmpty())
-                .map(shown -> below(mount, shown));
+        String shown = unit.get("ControlGroup");
+        return shown.isEmpty() ? Optional.empty() : Optional.of(below(mount, shown));
     }
 
     private static String escaped(String name) {
@@ -101,7 +100,8 @@ public final class CgroupTree {
     }
 
     static Optional<String> processIds(Path cgroup) {
-        return Optional.of(read(cgroup, "cgroup.procs")).filter(ids -> !ids.isEmpty());
+        String ids = read(cgroup, "cgroup.procs");
+        return ids.isEmpty() ? Optional.empty() : Optional.of(ids);
     }
 
     /** A standby reads missing cgroups all the time, and an exception costs more than the look. */

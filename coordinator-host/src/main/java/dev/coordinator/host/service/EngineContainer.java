@@ -91,7 +91,7 @@ public final class EngineContainer implements GroupMember {
                 List.of(),
                 stop,
                 START_TIMEOUT,
-                Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isNegative()),
+                seconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds)),
                 seconds != USUAL_STOP_SECONDS);
     }
 

@@ -32,9 +32,9 @@ public final class HostStorage {
     public record VolumeDriver(String name, EngineData options) {
 
         public Optional<String> boundPath() {
-            return Optional.of(options.text("device"))
-                    .filter(device ->
-                            device.startsWith("/") && options.text("o").matches("(.*,)?r?bind(,.*)?"));
+            String device = options.text("device");
+            boolean isBind = device.startsWith("/") && options.text("o").matches("(.*,)?r?bind(,.*)?");
+            return isBind ? Optional.of(device) : Optional.empty();
         }
 
         boolean keepsDataHere() {

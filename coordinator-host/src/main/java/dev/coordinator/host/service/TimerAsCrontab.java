@@ -58,8 +58,10 @@ final class TimerAsCrontab {
         }
         int step = Integer.parseInt(interval.group(1));
         boolean isMinutes = interval.group(2).equals("min");
-        return Optional.of(isMinutes ? "*/" + step + " * * * *" : "0 */" + step + " * * *")
-                .filter(text -> step > 0 && (isMinutes ? 60 : 24) % step == 0);
+        if (step == 0 || (isMinutes ? 60 : 24) % step != 0) {
+            return Optional.empty();
+        }
+        return Optional.of(isMinutes ? "*/" + step + " * * * *" : "0 */" + step + " * * *");
     }
 
     private static String command(String service) {

@@ -122,7 +122,9 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
 
     /** Notes that the instance is about to find out whether it can start. */
     public synchronized void beginTerm() {
-        earlierFailure = earlierFailure.filter(last -> doubt.isPresent());
+        if (doubt.isEmpty()) {
+            earlierFailure = Optional.empty();
+        }
         publish();
     }
 
@@ -209,7 +211,7 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         if (!hasObstacle && standing.isExplained()) {
             withdrawFailure();
         } else if (isRetryDue && (!hasObstacle || alwaysRetries || !hasOtherPrimary.getAsBoolean())) {
-            earlierFailure = Optional.of(standing).filter(last -> isUnelectable);
+            earlierFailure = isUnelectable ? Optional.of(standing) : Optional.empty();
             withdrawFailure();
         } else if (hasObstacle) {
             failure = Optional.of(new FailedStart(standing.reason(), standing.nanos(), true));
@@ -235,9 +237,9 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         Optional<String> shownFailure = failure.or(
                         () -> earlierFailure.filter(last -> last.isExplained() && doubt.isPresent()))
                 .map(FailedStart::reason);
-        Optional<String> shownDoubt = doubt.or(
-                        () -> earlierFailure.map(last -> "its last start has failed: " + last.reason()))
-                .filter(text -> shownFailure.isEmpty());
+        Optional<String> shownDoubt = shownFailure.isPresent()
+                ? Optional.empty()
+                : doubt.or(() -> earlierFailure.map(last -> "its last start has failed: " + last.reason()));
         channel.setProblems(
                 HostProblemKind.HOST_PROBLEM_KIND_START_FAILED,
                 shownFailure.stream().toList());

@@ -1,5 +1,6 @@
 package dev.coordinator.host.state;
 
+import com.google.common.base.Strings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -44,8 +45,8 @@ record IncarnationRecord(String pool, String instance, List<Long> incarnations, 
                         .skip(1)
                         .map(Long::parseUnsignedLong)
                         .toList(),
-                Optional.ofNullable(match.group("lock")).orElse(""),
-                Optional.ofNullable(match.group("program")).orElse("")));
+                Strings.nullToEmpty(match.group("lock")),
+                Strings.nullToEmpty(match.group("program"))));
     }
 
     /**
