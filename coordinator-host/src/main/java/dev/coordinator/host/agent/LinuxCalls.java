@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * System calls that Java lacks. The numbers and layouts are those of Linux on x86-64 and AArch64. Each
  * call throws {@link ErrnoException} if it fails.
  */
-final class LinuxCalls {
+record LinuxCalls(NativeLibc libc) {
 
     static final int ESRCH = 3;
 
@@ -25,12 +25,6 @@ final class LinuxCalls {
 
     /** Offset of {@code data} in {@code struct epoll_event}, which is packed on x86-64 only. */
     private static final int TOKEN_OFFSET = System.getProperty("os.arch").equals("amd64") ? Integer.BYTES : Long.BYTES;
-
-    private final NativeLibc libc;
-
-    LinuxCalls(NativeLibc libc) {
-        this.libc = libc;
-    }
 
     /** Returns the id of the process that has connected; 0 if it is outside the PID namespace of this process. */
     int peerPid(int socket) {

@@ -4,7 +4,6 @@ import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.NodeProbe;
-import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.command.connection.EventLoopTimer;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.Channel;
@@ -23,7 +22,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -42,8 +40,6 @@ final class UpstreamConnection {
     private record ConnectionCallback(Consumer<Channel> onConnected, Consumer<Status> onUnavailable) {}
 
     private final List<Endpoint> endpoints;
-    private final Function<Endpoint, ManagedChannel> channelFactory;
-    private final Optional<ClientToken> token;
     private final EventLoopTimer timer;
     private final EventLoop loop;
     private final Agent.UpstreamConfig config;
@@ -76,8 +72,6 @@ final class UpstreamConnection {
             Supplier<Duration> probePause) {
         this.probePause = probePause;
         this.endpoints = List.copyOf(config.endpoints());
-        this.channelFactory = config.channelFactory();
-        this.token = config.token();
         this.config = config;
         this.patience = new NodePatience(timer.time());
         this.timer = timer;
@@ -87,7 +81,8 @@ final class UpstreamConnection {
 
     /** Adds the agent's own token to the calls of a channel. Thread-safe. */
     Channel withToken(Channel channel) {
-        return token.map(own -> ClientInterceptors.intercept(channel, own.interceptor()))
+        return config.token()
+                .map(own -> ClientInterceptors.intercept(channel, own.interceptor()))
                 .orElse(channel);
     }
 
@@ -203,7 +198,7 @@ final class UpstreamConnection {
                     OptionalLong.of(timer.time().nanoTime() + probePause.get().toNanos());
         } else if (timer.time().nanoTime() - nextProbeNanos.getAsLong() >= 0 && probed.isEmpty()) {
             nextProbeNanos = OptionalLong.empty();
-            ManagedChannel first = channelFactory.apply(endpoints.get(0));
+            ManagedChannel first = config.channelFactory().apply(endpoints.get(0));
             probed = Optional.of(first);
             NodeProbe.send(withToken(first), serves -> loop.execute(() -> probeEnded(serving, first, serves)));
         }

@@ -10,21 +10,9 @@ import java.util.List;
  * Stopped containers from an earlier version of a project. A standby never gets the {@code up} that would remove them. It clears
  * those that block a start, or that Docker would start by {@code restart: always}. The others stay, and so do all volumes.
  */
-final class LeftoverContainers {
+record LeftoverContainers(ComposeOverride files, String slice, HostCommands commands) {
 
     private static final ContainerEngine DOCKER = ContainerEngine.DOCKER;
-
-    private final ComposeOverride files;
-    private final ComposeConfig config;
-    private final String slice;
-    private final HostCommands commands;
-
-    LeftoverContainers(ComposeOverride files, String slice, HostCommands commands) {
-        this.files = files;
-        this.config = files.config();
-        this.slice = slice;
-        this.commands = commands;
-    }
 
     /** A failure prevents no start. If a container is still in the way, Compose says so. */
     void clear() throws InterruptedIOException {
@@ -38,6 +26,7 @@ final class LeftoverContainers {
     }
 
     private void clearEach() throws IOException {
+        ComposeConfig config = files.config();
         List<ProjectContainer> stopped = ProjectContainer.ofAllProjects(commands).stream()
                 .filter(each -> !each.isUp())
                 .toList();
@@ -64,7 +53,7 @@ final class LeftoverContainers {
     }
 
     private boolean isDefined(String service) throws IOException {
-        return config.services().contains(service)
+        return files.config().services().contains(service)
                 || files.withAllProfiles().services().contains(service);
     }
 

@@ -18,17 +18,9 @@ import java.util.stream.Stream;
  * The mount units that a project needs for its start. Its unit only wants them, and coordctl demands them. With {@code
  * RequiresMountsFor=}, systemd would stop the project whenever an automount expires, although the containers keep their mounts.
  */
-public final class ProjectMounts {
+public record ProjectMounts(String unit, HostCommands commands) {
 
     private static final int MAX_UNIT_NAME = 255;
-
-    private final String unit;
-    private final HostCommands commands;
-
-    ProjectMounts(String unit, HostCommands commands) {
-        this.unit = unit;
-        this.commands = commands;
-    }
 
     /** The paths in this folder, also if a link leads to either. */
     public static List<String> below(Path folder, List<String> paths) {

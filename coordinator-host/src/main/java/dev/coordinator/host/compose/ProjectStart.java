@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  *
  * <p>At the {@code --start-timeout} it gives up in order. If it hangs instead, the state machine of the group ends the term.
  */
-final class ProjectStart {
+record ProjectStart(String unit, ComposeProgram compose, ComposeConfig config, HostCommands commands) {
 
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
@@ -36,22 +36,9 @@ final class ProjectStart {
     /** A container with this many restarts is crashing, and not recovering. */
     private static final int MAX_RESTARTS = 3;
 
-    private final String unit;
-    private final ComposeProgram compose;
-    private final ComposeConfig config;
-    private final HostCommands commands;
-    private final Time time;
-
-    ProjectStart(String unit, ComposeProgram compose, ComposeConfig config, HostCommands commands) {
-        this.unit = unit;
-        this.compose = compose;
-        this.config = config;
-        this.commands = commands;
-        this.time = commands.time();
-    }
-
     /** @param startNanos the time from which the limit counts */
     void run(Duration limit, long startNanos) throws IOException {
+        Time time = commands.time();
         Optional<String> failure = attempt(limit.minus(time.since(startNanos)));
         long patientSinceNanos = time.nanoTime();
         List<ProjectContainer> containers = List.of();
@@ -97,6 +84,7 @@ final class ProjectStart {
 
     /** Returns the reason of a failure. */
     private Optional<String> attempt(Duration limit) throws IOException {
+        Time time = commands.time();
         Instant begin = time.instant();
         long beginNanos = time.nanoTime();
         try {
@@ -147,7 +135,7 @@ final class ProjectStart {
 
     private void pause() throws InterruptedIOException {
         try {
-            time.sleep(PAUSE);
+            commands.time().sleep(PAUSE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("its start was interrupted");

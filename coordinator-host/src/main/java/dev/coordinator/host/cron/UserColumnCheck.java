@@ -10,8 +10,12 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Check whether a crontab that is read without {@code --user-column} has such a column. Each of its runs would fail. */
-final class UserColumnCheck {
+/**
+ * Check whether a crontab that is read without {@code --user-column} has such a column. Each of its runs would fail.
+ *
+ * @param defaultPath where commands are found unless the crontab sets PATH
+ */
+record UserColumnCheck(Predicate<String> isUser, String defaultPath) {
 
     private static final Pattern USER_THEN_COMMAND = Pattern.compile("(?s)([a-z_][a-z0-9_.-]{0,31})\\h+(\\S+).*");
 
@@ -22,15 +26,6 @@ final class UserColumnCheck {
     private static final Set<String> SHELL_WORDS = Set.of(
             "cd", "test", "if", "for", "while", "until", "case", "command", "exec", "export", "set", "source", "umask",
             "ulimit", "eval", "trap", "time", "type", "echo", "printf", "read", "unset", "wait", "exit");
-
-    private final Predicate<String> isUser;
-    private final String defaultPath;
-
-    /** @param defaultPath where commands are found unless the crontab sets PATH */
-    UserColumnCheck(Predicate<String> isUser, String defaultPath) {
-        this.isUser = isUser;
-        this.defaultPath = defaultPath;
-    }
 
     /** Returns a warning about the first line that seems to name a user. */
     Optional<String> warning(Crontab crontab) {

@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
  * <p>It finds out whether the program has read the response. On Linux, a peer that closes a Unix domain socket with
  * unread data resets the connection. So an orderly end after the response means that the peer has read all of it.
  */
-final class CycleConnection {
+record CycleConnection(Time time, SocketChannel channel) {
 
     private static final int MAX_BODY_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 16 << 10;
@@ -54,14 +54,6 @@ final class CycleConnection {
         public String toString() {
             return method + " " + path;
         }
-    }
-
-    private final Time time;
-    private final SocketChannel channel;
-
-    CycleConnection(Time time, SocketChannel channel) {
-        this.time = time;
-        this.channel = channel;
     }
 
     /**

@@ -42,12 +42,7 @@ public final class GuardedProcess {
      * @param onChange runs when the program has started, exited or ended, or has other sessions
      * @param onDetachedWork receives each detached process that is stopped, with the reason
      */
-    public record Listeners(Runnable onChange, Consumer<LeftDaemon> onDaemon, Consumer<String> onDetachedWork) {
-
-        Listeners(Runnable onChange, Consumer<LeftDaemon> onDaemon) {
-            this(onChange, onDaemon, text -> {});
-        }
-    }
+    public record Listeners(Runnable onChange, Consumer<LeftDaemon> onDaemon, Consumer<String> onDetachedWork) {}
 
     private final Process guard;
     private final ProcessSpec spec;
@@ -114,7 +109,7 @@ public final class GuardedProcess {
         ProcessSpec spec = command.withDaemons(Daemons.KEEP).withStopSignal("CONT");
         GuardRequest request = new GuardRequest(spec, limit);
         GuardedProcess process = new GuardedProcess(
-                guard, spec, new StopDeadlines(end, end), new Listeners(onChange, daemon -> {}), clock, time);
+                guard, spec, new StopDeadlines(end, end), new Listeners(onChange, _ -> {}, _ -> {}), clock, time);
         process.begin(request);
         return process;
     }

@@ -131,15 +131,11 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, Duration pl
      * ends gets at most the safety margin to stop: otherwise a short interruption of the cluster would cost half of a
      * short lease.
      *
+     * @param usual the default, such as the time that a service has of its own
      * @param leaseSettings empty if they are not known yet
      * @throws IllegalArgumentException when the requested time or any time is too long for the lease; the message is
      *     for people
      */
-    public static StopTimeBudget of(Optional<Duration> asked, Optional<LeaseSettings> leaseSettings) {
-        return of(asked, DEFAULT, leaseSettings);
-    }
-
-    /** As above, with another default: the time that a service has of its own. */
     public static StopTimeBudget of(Optional<Duration> asked, Duration usual, Optional<LeaseSettings> leaseSettings) {
         if (leaseSettings.isEmpty()) {
             return new StopTimeBudget(
@@ -225,10 +221,6 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, Duration pl
     /** Whether the lease lasts twice as long as the program may need to stop, so that it is worth starting. */
     public boolean fitsInto(Duration remaining) {
         return remaining.compareTo(stop.plus(RESERVE).multipliedBy(2)) >= 0;
-    }
-
-    long stopHundredths() {
-        return hundredths(stop);
     }
 
     /** Rounded down. */

@@ -11,21 +11,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Search for another machine that has a floating address. */
-final class AddressProbe {
+record AddressProbe(CommandContext context, HostCommands commands, FloatingAddress address) {
 
     private static final int DISCARD_PORT = 9;
     private static final Duration RESPONSE_TIME = Duration.ofMillis(300);
     private static final Pattern NEIGHBOUR = Pattern.compile("lladdr (\\S+) .*REACHABLE");
-
-    private final CommandContext context;
-    private final HostCommands commands;
-    private final FloatingAddress address;
-
-    AddressProbe(CommandContext context, HostCommands commands, FloatingAddress address) {
-        this.context = context;
-        this.commands = commands;
-        this.address = address;
-    }
 
     /**
      * Returns the hardware address of another machine that has the address. An empty packet lets the kernel ask for it, and no

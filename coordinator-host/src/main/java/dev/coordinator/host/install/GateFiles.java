@@ -19,21 +19,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Planner of the files that put the units of a group behind their gate. */
-final class GateFiles {
+record GateFiles(HostPlan plan, HostCommands commands, FreedWork freed) {
 
     /** An empty file here hides the link of the same name by which a target starts a unit. The unit stays enabled. */
     private static final String MASKS = "/etc/systemd/system.control/";
-
-    private final HostPlan plan;
-    private final HostCommands commands;
-
-    private final FreedWork freed;
-
-    GateFiles(HostPlan plan, HostCommands commands, FreedWork freed) {
-        this.freed = freed;
-        this.plan = plan;
-        this.commands = commands;
-    }
 
     /**
      * Writes the files, and returns whether systemd has yet to load them.

@@ -39,10 +39,5 @@ record Installation(
             ProjectOptions projectOptions,
             Duration stopTime,
             boolean givesWay,
-            List<String> accepted) {
-
-        InspectedService(ManagedService service, ServicePlan plan) {
-            this(service, plan, new ProjectOptions(), Duration.ZERO, false, List.of());
-        }
-    }
+            List<String> accepted) {}
 }

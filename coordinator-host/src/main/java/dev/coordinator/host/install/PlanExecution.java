@@ -14,19 +14,11 @@ import java.nio.file.Files;
 import java.util.List;
 
 /** What {@code install} and {@code uninstall} share: the checks of the host, carrying out a plan, and the result. */
-final class PlanExecution {
+record PlanExecution(CommandContext context, boolean isDryRun) {
 
     @FunctionalInterface
     interface HostChange {
         int run() throws IOException, InterruptedException;
-    }
-
-    private final CommandContext context;
-    private final boolean isDryRun;
-
-    PlanExecution(CommandContext context, boolean isDryRun) {
-        this.context = context;
-        this.isDryRun = isDryRun;
     }
 
     /** Runs a command, and turns its failures into messages and exit statuses. */

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The units of {@code deploy/systemd}, for a host without the package. They are in the jar, and get the path of this coordctl. */
-final class ShippedUnits {
+record ShippedUnits(CommandFile command) {
 
     private static final String USUAL_COMMAND = "/opt/coordinator/bin/coordctl";
     private static final Pattern PLAIN_PATH = Pattern.compile("[\\w./+~-]+");
@@ -22,12 +22,6 @@ final class ShippedUnits {
     @FunctionalInterface
     interface CommandFile {
         Path path() throws IOException;
-    }
-
-    private final CommandFile command;
-
-    ShippedUnits(CommandFile command) {
-        this.command = command;
     }
 
     static ShippedUnits ofThisProcess() {

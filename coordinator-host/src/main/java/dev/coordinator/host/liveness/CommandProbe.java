@@ -12,27 +12,17 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Probe that runs a command, which must exit with 0. At the timeout, the command and its processes are killed. */
-final class CommandProbe implements Probe {
+record CommandProbe(Supplier<ProgramGuard> guard, ProcessSpec command, Set<Integer> statusesWithoutVerdict, Time time)
+        implements Probe {
 
     /** With these, a shell reports a command that is not executable or missing. */
     static final Set<Integer> NOT_RUN = Set.of(126, 127);
 
-    private final Supplier<ProgramGuard> guard;
-    private final Set<Integer> statusesWithoutVerdict;
-    private final ProcessSpec command;
-    private final Time time;
-
-    CommandProbe(Supplier<ProgramGuard> guard, ProcessSpec command, Set<Integer> statusesWithoutVerdict, Time time) {
-        this.statusesWithoutVerdict = statusesWithoutVerdict;
-        this.guard = guard;
-        this.command = command.withHiddenLine().detachedBy(Detachment.silent());
-        this.time = time;
-    }
-
     @Override
     public Optional<String> failure(Duration timeout) throws InterruptedException, NoVerdictException {
+        ProcessSpec hidden = command.withHiddenLine().detachedBy(Detachment.silent());
         try {
-            return awaitExit(GuardedProcess.startOutsideLease(guard.get(), command, timeout, () -> {}, time), timeout);
+            return awaitExit(GuardedProcess.startOutsideLease(guard.get(), hidden, timeout, () -> {}, time), timeout);
         } catch (IOException e) {
             throw new NoVerdictException("can't be run: " + e.getMessage());
         }

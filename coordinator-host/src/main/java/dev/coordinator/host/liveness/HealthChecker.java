@@ -89,7 +89,7 @@ public final class HealthChecker {
      * @param isStopping while it is true, a failure waits: an unelectable primary gets no renewals, and its stop needs them
      */
     public void startReporting(Membership membership, BooleanSupplier isStopping) {
-        repeat(() -> {
+        start(() -> {
             if (health.isHealthy() != isReportedHealthy && (health.isHealthy() || !isStopping.getAsBoolean())) {
                 isReportedHealthy = health.isHealthy();
                 report(membership);
@@ -99,10 +99,6 @@ public final class HealthChecker {
 
     /** Keeps {@link #failure} current, on a separate thread, until the process ends. */
     public void start(Runnable afterEachCheck) {
-        repeat(afterEachCheck);
-    }
-
-    private void repeat(Runnable afterEachCheck) {
         Thread thread = new Thread(
                 () -> {
                     try {

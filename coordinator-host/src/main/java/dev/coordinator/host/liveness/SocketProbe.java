@@ -32,20 +32,10 @@ import javax.net.ssl.SSLContext;
  * connection each time, no proxy, and accepts any certificate: it sends no secret, and a program's certificate is rarely
  * valid for a loopback address.
  */
-final class SocketProbe implements Probe {
+record SocketProbe(HostAndPort address, Optional<URI> url, Time time) implements Probe {
 
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.\\d (\\d{3})( .*)?");
     private static final int MAX_HEADER_BYTES = 65_536;
-
-    private final HostAndPort address;
-    private final Optional<URI> url;
-    private final Time time;
-
-    private SocketProbe(HostAndPort address, Optional<URI> url, Time time) {
-        this.address = address;
-        this.url = url;
-        this.time = time;
-    }
 
     /** Succeeds if the connection is accepted. */
     static SocketProbe tcp(HostAndPort address, Time time) {

@@ -12,26 +12,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The systemd unit in which coordctl runs. It decides whether coordctl or its program notifies systemd, and limits a stop. */
-public final class SurroundingUnit {
+/**
+ * The systemd unit in which coordctl runs. It decides whether coordctl or its program notifies systemd, and limits a stop.
+ *
+ * @param variables returns a variable of this process, or an empty text
+ */
+public record SurroundingUnit(
+        UnaryOperator<String> variables, HostCommands commands, Path cgroupFile, long ownProcess) {
 
     private static final String[] PROPERTIES = {"Type", "NotifyAccess", "MainPID", "TimeoutStartUSec", "TimeoutStopUSec"
     };
 
     private static final Duration TIME_TO_LEAVE = Duration.ofSeconds(10);
-
-    private final UnaryOperator<String> variables;
-    private final HostCommands commands;
-    private final Path cgroupFile;
-    private final String ownProcess;
-
-    /** @param variables returns a variable of this process, or an empty text */
-    SurroundingUnit(UnaryOperator<String> variables, HostCommands commands, Path cgroupFile, long ownProcess) {
-        this.variables = variables;
-        this.commands = commands;
-        this.cgroupFile = cgroupFile;
-        this.ownProcess = Long.toString(ownProcess);
-    }
 
     public static SurroundingUnit ofThisProcess(UnaryOperator<String> variables, HostCommands commands) {
         return new SurroundingUnit(
@@ -73,11 +65,11 @@ public final class SurroundingUnit {
     /** In doubt it is, as in a container. systemd sets the variable since its version 248. */
     private boolean isMainProcess(Optional<UnitProperties> unit) {
         if (unit.isPresent()) {
-            boolean hasOwnNamespace = ownProcess.equals("1"); // With PrivatePIDs=, systemd knows it by another id.
-            return hasOwnNamespace || unit.get().is("MainPID", ownProcess);
+            boolean hasOwnNamespace = ownProcess == 1; // With PrivatePIDs=, systemd knows it by another id.
+            return hasOwnNamespace || unit.get().is("MainPID", Long.toString(ownProcess));
         }
         String startedProcess = variables.apply("SYSTEMD_EXEC_PID");
-        return startedProcess.isEmpty() || startedProcess.equals(ownProcess);
+        return startedProcess.isEmpty() || startedProcess.equals(Long.toString(ownProcess));
     }
 
     /** A standby never starts its program. So if the unit must be ready within a time limit, coordctl has to report that. */

@@ -306,7 +306,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         }
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
             return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
-                    .execute(setup.config().withProgramLock(directory.programLock()), unit, log.get()::alert);
+                    .execute(setup.config(), unit, log.get()::alert);
         }
     }
 
@@ -328,7 +328,16 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         ofPrimary.put(
                 "COORDINATOR_CHECKPOINT",
                 CheckpointExchange.command(checkpoints).toString());
-        return new Setup(token, healthChecker, runConfig(ofPrimary, job, healthChecker, budget, guard));
+        return new Setup(
+                token,
+                healthChecker,
+                runConfig(
+                        StateDirectory.programLock(root, pool, instance),
+                        ofPrimary,
+                        job,
+                        healthChecker,
+                        budget,
+                        guard));
     }
 
     private Optional<JobDefinition> job() {
@@ -347,6 +356,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private RunConfig runConfig(
+            Path programLock,
             Map<String, String> environment,
             Optional<JobDefinition> job,
             Optional<HealthChecker> health,
@@ -381,7 +391,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 readiness,
                 budget.get(),
                 guard,
-                Path.of(""),
+                programLock,
                 new RunSurroundings(
                         context.layout().columns().isPresent(),
                         options.signalScope(),

@@ -387,21 +387,5 @@ final class RunExecution {
         Optional<String> runningJob() {
             return job.flatMap(ScheduledProgram::runningJob).or(work::runningJob);
         }
-
-        RunConfig withProgramLock(Path lock) {
-            return new RunConfig(
-                    program,
-                    onPrimary,
-                    onStandby,
-                    hookTimeout,
-                    restartPolicy,
-                    work,
-                    job,
-                    readiness,
-                    budgets,
-                    guard,
-                    lock,
-                    surroundings);
-        }
     }
 }

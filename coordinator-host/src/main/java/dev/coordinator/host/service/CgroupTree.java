@@ -12,22 +12,16 @@ import java.util.regex.Pattern;
 /**
  * The cgroups of systemd's units. systemd shows no cgroup for a unit that doesn't run, and an empty path would name the whole
  * machine. So the path is derived from the names of the unit and its slice, as systemd derives it.
+ *
+ * @param top the cgroup that has all slices
  */
-public final class CgroupTree {
+public record CgroupTree(Path mount, Path top) {
 
     private static final String ROOT_SLICE = "-.slice";
 
     /** systemd puts an underscore before a name that could be taken for a file of the kernel. */
     private static final Pattern RESERVED = Pattern.compile(
             "[_.].*|(cgroup|cpu|cpuacct|cpuset|io|blkio|memory|devices|pids|bpf-[a-z-]+)\\.[^.]*|cgroup\\..*");
-
-    private final Path mount;
-    private final Path top;
-
-    private CgroupTree(Path mount, Path top) {
-        this.mount = mount;
-        this.top = top;
-    }
 
     /** @throws UnsafeServiceException if this host can't kill a cgroup */
     static CgroupTree of(Path root, HostCommands commands) throws IOException {
@@ -48,11 +42,6 @@ public final class CgroupTree {
 
     private static Path below(Path mount, String controlGroup) {
         return mount.resolve(controlGroup.replaceFirst("^/+", ""));
-    }
-
-    /** The cgroup that has all slices. */
-    public Path top() {
-        return top;
     }
 
     /** Returns the cgroup of a process, given by its folder in {@code /proc}. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Whether the folders and volumes of containers keep their data on this host. It may hang on a network file system. */
-public final class HostStorage {
+public record HostStorage(ContainerEngine engine, HostCommands commands) {
 
     /** Of FUSE only those of a network, because mergerfs and gocryptfs keep their data on the host. */
     private static final Pattern SHARED_TYPE = Pattern.compile(
@@ -19,14 +19,6 @@ public final class HostStorage {
 
     private static final Pattern WITHOUT_DATA = Pattern.compile(
             "/(dev|proc|sys|run(?!/media)|var/run|lib/modules|etc/localtime|etc/timezone)(/.*)?|.*\\.sock");
-
-    private final ContainerEngine engine;
-    private final HostCommands commands;
-
-    public HostStorage(ContainerEngine engine, HostCommands commands) {
-        this.engine = engine;
-        this.commands = commands;
-    }
 
     /** The driver of a volume, and its options. */
     public record VolumeDriver(String name, EngineData options) {

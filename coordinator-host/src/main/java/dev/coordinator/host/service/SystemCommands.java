@@ -18,7 +18,7 @@ import java.util.Optional;
  * The real programs of this host. They run without the caller's environment: {@code DOCKER_HOST} could name another
  * machine, and {@code NOTIFY_SOCKET} is only for coordctl.
  */
-public final class SystemCommands implements HostCommands {
+public record SystemCommands(Time time) implements HostCommands {
 
     private static final List<String> FOLDERS =
             List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
@@ -27,17 +27,6 @@ public final class SystemCommands implements HostCommands {
             Map.of("PATH", String.join(":", FOLDERS), "HOME", "/root", "LC_ALL", "C");
 
     private static final int MAX_SHOWN_ERROR = 400;
-
-    private final Time time;
-
-    public SystemCommands(Time time) {
-        this.time = time;
-    }
-
-    @Override
-    public Time time() {
-        return time;
-    }
 
     @Override
     public Optional<String> find(String program) {

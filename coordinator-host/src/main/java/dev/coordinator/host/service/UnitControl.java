@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Start and state of one unit of systemd. */
-public final class UnitControl {
+public record UnitControl(String unit, HostCommands commands) {
 
     /** systemd has its own limit for each unit, and the end of the lease interrupts the wait. */
     static final Duration START_LIMIT = Duration.ofDays(1);
@@ -18,14 +18,6 @@ public final class UnitControl {
 
     private static final Pattern FAILED_COMMAND =
             Pattern.compile("path=(.+?) ; .* ; ignore_errors=no ; .* ; status=([1-9][\\w/]*)");
-
-    private final String unit;
-    private final HostCommands commands;
-
-    public UnitControl(String unit, HostCommands commands) {
-        this.unit = unit;
-        this.commands = commands;
-    }
 
     /** Returns the {@code TimeoutStartUSec} among these properties, or else our own limit. */
     public static Duration startTimeout(UnitProperties unit) {

@@ -29,21 +29,13 @@ import java.util.stream.Stream;
  * <p>If only one of two processes uses the substitute, they share no lock. The second one then starts, and the old
  * lease has to expire.
  */
-public final class StateRoots {
+public record StateRoots(List<Path> temporaryDirectories, Predicate<Path> allowsPrograms) {
 
     private static final Pattern SUBSTITUTE = Pattern.compile("coordctl-\\d+(-for-\\p{XDigit}{16})");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
-    private final List<Path> temporaryDirectories;
-    private final Predicate<Path> allowsPrograms;
-
     public StateRoots(List<Path> temporaryDirectories) {
         this(temporaryDirectories, StateRoots::canExecuteIn);
-    }
-
-    public StateRoots(List<Path> temporaryDirectories, Predicate<Path> allowsPrograms) {
-        this.temporaryDirectories = temporaryDirectories;
-        this.allowsPrograms = allowsPrograms;
     }
 
     public static StateRoots of(CommandContext context) {

@@ -62,15 +62,14 @@ class StopTimeBudgetTest {
 
     @Test
     void aStopTimeoutHoldsForEachKindOfStop() {
-        assertThat(StopTimeBudget.of(Optional.of(Duration.ofMillis(500)), Optional.of(SHORT)))
+        assertThat(ofProgram(Optional.of(Duration.ofMillis(500)), Optional.of(SHORT)))
                 .isEqualTo(new StopTimeBudget(Duration.ofMillis(500)));
     }
 
     @ParameterizedTest
     @CsvSource({"60000, 10000", "9000, 6000", "300, 600"})
     void aPlannedStopEndsBeforeItsHandoverIsCancelledButIsNoShorterThanOneAfterAFailure(long limit, long planned) {
-        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(SHORT))
-                        .plannedWithin(Optional.of(Duration.ofMillis(limit))))
+        assertThat(ofProgram(Optional.empty(), Optional.of(SHORT)).plannedWithin(Optional.of(Duration.ofMillis(limit))))
                 .isEqualTo(Duration.ofMillis(planned));
     }
 
@@ -96,16 +95,16 @@ class StopTimeBudgetTest {
     void aStopTimeoutBeyondTheLeaseIsRejected() {
         Optional<StopTimeBudget.LeaseSettings> leaseSettings = Optional.of(DEFAULTS);
 
-        assertThat(StopTimeBudget.of(Optional.of(Duration.ofMillis(38_750)), leaseSettings)
+        assertThat(ofProgram(Optional.of(Duration.ofMillis(38_750)), leaseSettings)
                         .stop())
                 .isEqualTo(Duration.ofMillis(38_750));
-        assertThatThrownBy(() -> StopTimeBudget.of(Optional.of(Duration.ofMillis(38_751)), leaseSettings))
+        assertThatThrownBy(() -> ofProgram(Optional.of(Duration.ofMillis(38_751)), leaseSettings))
                 .hasMessageContainingAll("--stop-timeout", "38.75s", "38.751s", "2m", "12s", "30s");
     }
 
     @Test
     void aLeaseThatLeavesNoTimeToStopIsRejected() {
-        assertThatThrownBy(() -> StopTimeBudget.of(Optional.empty(), Optional.of(settings(1_000, 200, 300))))
+        assertThatThrownBy(() -> ofProgram(Optional.empty(), Optional.of(settings(1_000, 200, 300))))
                 .hasMessageContainingAll("1s", "200ms", "300ms");
     }
 
@@ -132,8 +131,8 @@ class StopTimeBudgetTest {
 
     @Test
     void onlyForAPoolWithUnknownSettingsTheFirstLeaseMayShortenTheStopTimeout() {
-        StopTimeBudget known = StopTimeBudget.of(Optional.empty(), Optional.of(DEFAULTS));
-        StopTimeBudget unknown = StopTimeBudget.of(Optional.empty(), Optional.empty());
+        StopTimeBudget known = ofProgram(Optional.empty(), Optional.of(DEFAULTS));
+        StopTimeBudget unknown = ofProgram(Optional.empty(), Optional.empty());
 
         assertThat(known.mayBeCappedFor(Duration.ofMillis(13_500))).isFalse();
         assertThat(unknown.mayBeCappedFor(Duration.ofMillis(13_500))).isTrue();
@@ -148,12 +147,12 @@ class StopTimeBudgetTest {
         for (long first = 3_750; first < 20_500; first += 250) {
             Duration lease = Duration.ofMillis(first);
             StopTimeBudget budget =
-                    StopTimeBudget.of(Optional.empty(), Optional.empty()).cappedFor(lease);
+                    ofProgram(Optional.empty(), Optional.empty()).cappedFor(lease);
             StopDeadlines deadlines = budget.deadlines(5_000, lease);
 
             assertThat(budget.fitsInto(lease)).isTrue();
             assertThat(deadlines.isTimeToStop(5_000)).isFalse();
-            assertThat(deadlines.killAt() - deadlines.stopAt()).isEqualTo(budget.stopHundredths());
+            assertThat(deadlines.killAt() - deadlines.stopAt()).isEqualTo(StopTimeBudget.hundredths(budget.stop()));
             assertThat(deadlines.killAt())
                     .isLessThanOrEqualTo(5_000 + StopTimeBudget.hundredths(lease.minus(StopTimeBudget.RESERVE)));
         }
@@ -167,11 +166,14 @@ class StopTimeBudgetTest {
     @Test
     void theFirstHostOfAPoolRunsAsFarIntoItsLeaseAsTheSecond() {
         Duration lease = Duration.ofSeconds(18);
-        StopTimeBudget first =
-                StopTimeBudget.of(Optional.empty(), Optional.empty()).cappedFor(lease);
-        StopTimeBudget second = StopTimeBudget.of(
-                Optional.empty(), Optional.of(LeaseSettings.ofNewPool(Optional.of(Duration.ofSeconds(20)))));
+        StopTimeBudget first = ofProgram(Optional.empty(), Optional.empty()).cappedFor(lease);
+        StopTimeBudget second =
+                ofProgram(Optional.empty(), Optional.of(LeaseSettings.ofNewPool(Optional.of(Duration.ofSeconds(20)))));
 
         assertThat(first.correctedBy(second).deadlines(0, lease)).isEqualTo(second.deadlines(0, lease));
+    }
+
+    private static StopTimeBudget ofProgram(Optional<Duration> asked, Optional<LeaseSettings> settings) {
+        return StopTimeBudget.of(asked, StopTimeBudget.DEFAULT, settings);
     }
 }

@@ -54,7 +54,7 @@ public final class TestGuards {
                 guard,
                 spec,
                 new StopDeadlines(end, end),
-                new GuardedProcess.Listeners(() -> {}, daemon -> {}),
+                new GuardedProcess.Listeners(() -> {}, _ -> {}, _ -> {}),
                 clock,
                 Time.system());
         process.begin(new GuardRequest(spec, STOP_TIME));

@@ -169,7 +169,7 @@ final class InstallPlannerTest {
     void theGatesOfAGroupAreRemovedAlsoAfterAPurgeOfItsSettings(String option) throws IOException {
         host.addService("worker.service");
         ManagedService group = host.service("--unit=web", "--unit=worker").inPool("orders/shop");
-        carryOut(plan(installation(new InspectedService(group, group.inspect()), "token")));
+        carryOut(plan(installation(inspected(group), "token")));
         Optional<ManagedService> named = Optional.of(host.service("--unit=web")).filter(any -> option.equals("--unit"));
         HostUnit unit = named.map(HostUnit::of).orElse(HostUnit.ofProgram("orders/shop"));
         assertThat(new InstallPlanner(root, host).uninstall(unit, named).steps())
@@ -362,7 +362,11 @@ final class InstallPlannerTest {
 
     private Installation group(String pool, String connection, String... members) throws IOException {
         ManagedService service = host.service(members).inPool(pool);
-        return installation(new InspectedService(service, service.inspect()), connection);
+        return installation(inspected(service), connection);
+    }
+
+    static InspectedService inspected(ManagedService group) throws IOException {
+        return new InspectedService(group, group.inspect(), new ProjectOptions(), Duration.ZERO, false, List.of());
     }
 
     static Installation installation(InspectedService inspected, String connection) {

@@ -3,7 +3,6 @@ package dev.coordinator.host.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.host.install.HostPlan.HostStep;
-import dev.coordinator.host.install.Installation.InspectedService;
 import dev.coordinator.host.service.FakeHost;
 import dev.coordinator.host.service.ManagedService;
 import java.io.IOException;
@@ -56,8 +55,7 @@ final class PlaybookSamplesTest {
 
     private String lastStepOfInstalling(String connection) throws IOException {
         ManagedService service = host.service("--unit=nginx").inPool("orders/nginx");
-        Installation wanted =
-                InstallPlannerTest.installation(new InspectedService(service, service.inspect()), connection);
+        Installation wanted = InstallPlannerTest.installation(InstallPlannerTest.inspected(service), connection);
         List<HostStep> steps = new InstallPlanner(root, host)
                 .install(wanted, InstallPlannerTest.SHIPPED)
                 .steps();
