@@ -128,11 +128,11 @@ final class Agent implements AutoCloseable {
     /** Health routes, the same as those of a node: /livez for restarts, /readyz for load balancing. */
     private static List<LocalRoute> healthRoutes(UpstreamConnection upstreamConnection) {
         return List.of(
-                new LocalRoute("/livez", (accept, responder) -> responder.accept(healthPage("live", List.of()))),
+                new LocalRoute("/livez", (_, responder) -> responder.accept(healthPage("live", List.of()))),
                 new LocalRoute(
                         "/readyz",
-                        (accept, responder) -> upstreamConnection.connect(
-                                channel -> responder.accept(healthPage("ready", List.of())),
+                        (_, responder) -> upstreamConnection.connect(
+                                _ -> responder.accept(healthPage("ready", List.of())),
                                 why -> responder.accept(healthPage("ready", List.of(why.getMessage()))))));
     }
 
@@ -185,7 +185,7 @@ final class Agent implements AutoCloseable {
                     return;
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -168,8 +168,7 @@ public final class AgentCommand extends CliCommand {
     }
 
     private void serveCycleUntilStopped(CycleSettings settings, Agent agent) throws IOException, InterruptedException {
-        CycleServer server = CycleServer.start(context.time(), settings, agent.nodeCalls(), this::report);
-        try (server) {
+        try (CycleServer _ = CycleServer.start(context.time(), settings, agent.nodeCalls(), this::report)) {
             report("listening for Cycle's API on " + settings.socket());
             stopRequested.await();
         }

@@ -126,7 +126,7 @@ final class AgentListeners {
     private void listen(TcpListenAddress address) throws IOException {
         try {
             serve(limited(address.address()).channelFactory(loops.tcpServerChannels(acceptLimiter)));
-            grpcPort = OptionalInt.of(servers.get(servers.size() - 1).getPort());
+            grpcPort = OptionalInt.of(servers.getLast().getPort());
         } catch (IOException e) {
             throw new IOException("can't listen for gRPC on " + address + ": " + e.getMessage(), e);
         }
@@ -202,7 +202,7 @@ final class AgentListeners {
                     server.shutdownNow();
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             servers.forEach(Server::shutdownNow);
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,6 @@
 package dev.coordinator.host.agent;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.command.connection.EventLoopTimer;
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -157,9 +158,8 @@ final class ExitReport {
     }
 
     private void sendAfterPause() {
-        Future<?> unused = timer.schedule(pause, this::send);
-        Duration doubled = pause.multipliedBy(2);
-        pause = doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
+        var _ = timer.schedule(pause, this::send);
+        pause = Comparators.min(pause.multipliedBy(2), MAX_PAUSE);
     }
 
     private boolean hasPassed(Duration sinceExit) {

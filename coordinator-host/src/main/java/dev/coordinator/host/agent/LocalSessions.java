@@ -104,9 +104,9 @@ final class LocalSessions implements SharedSession.SessionEventListener {
                 return;
             }
             // Registered before it is sent, because a rejection arrives at once.
-            inFlight.put(id, new PendingRequest(request, response -> {}));
+            inFlight.put(id, new PendingRequest(request, _ -> {}));
             PendingRequest pending = send(id, request);
-            inFlight.computeIfPresent(id, (same, placeholder) -> pending);
+            inFlight.computeIfPresent(id, (_, _) -> pending);
         }
 
         private PendingRequest send(long id, SessionRequest request) {

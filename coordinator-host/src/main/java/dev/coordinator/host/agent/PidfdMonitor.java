@@ -55,9 +55,7 @@ final class PidfdMonitor implements ProcessMonitor {
             LinuxCalls linux = new LinuxCalls(NativeLibc.load());
             requirePidfds(linux);
             PidfdMonitor monitor = new PidfdMonitor(linux, new ProcFiles(Path.of("/proc")), reporter);
-            Thread thread = new Thread(monitor::deliverExits, "process-exits");
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().daemon().name("process-exits").start(monitor::deliverExits);
             return monitor;
         } catch (IOException | ErrnoException e) {
             String problem = "the agent can't watch processes: " + e.getMessage();
@@ -81,7 +79,7 @@ final class PidfdMonitor implements ProcessMonitor {
     public int peerOf(Channel connection) {
         try {
             return linux.peerPid(descriptorOf(connection));
-        } catch (ReflectiveOperationException | ErrnoException e) {
+        } catch (ReflectiveOperationException | ErrnoException _) {
             return UNKNOWN_PEER;
         }
     }

@@ -83,7 +83,7 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
         }
 
         private void open() {
-            upstream.connect(this::start, why -> retryAfter(RETRY_PAUSE));
+            upstream.connect(this::start, _ -> retryAfter(RETRY_PAUSE));
         }
 
         private void start(Channel channel) {
@@ -128,7 +128,7 @@ final class PoolWatches implements LongPolls.PoolInterestListener {
         }
 
         private void retryAfter(Duration pause) {
-            Future<?> unused = timer.schedule(pause, () -> {
+            var _ = timer.schedule(pause, () -> {
                 if (watches.get(pool) == this) {
                     open();
                 }

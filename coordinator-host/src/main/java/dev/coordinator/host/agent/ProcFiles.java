@@ -39,7 +39,7 @@ record ProcFiles(Path root) {
         Path process = root.resolve(Integer.toString(pid));
         // The last id is that in the innermost PID namespace. A kernel without namespaces lacks the line.
         int ownPid = line(process.resolve("status"), "NSpid:")
-                .map(ids -> Integer.parseInt(ids.get(ids.size() - 1)))
+                .map(ids -> Integer.parseInt(ids.getLast()))
                 .orElse(pid);
         // The kernel adds the reader's offset of the boot time to every start time, and then rounds down to ticks.
         long shiftNanos = bootOffsetNanos(process) - bootOffsetNanos(root.resolve("self"));
@@ -59,7 +59,7 @@ record ProcFiles(Path root) {
             if (first == null) {
                 throw new IOException(file + " is empty");
             }
-            return Integer.parseInt(words(first).get(0));
+            return Integer.parseInt(words(first).getFirst());
         }
     }
 
@@ -75,7 +75,7 @@ record ProcFiles(Path root) {
             return line(process.resolve("timens_offsets"), "boottime")
                     .map(offset -> Long.parseLong(offset.get(1)) * NANOS_PER_SECOND + Long.parseLong(offset.get(2)))
                     .orElse(0L);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return 0;
         }
     }

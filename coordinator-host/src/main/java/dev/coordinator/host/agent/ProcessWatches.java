@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
@@ -77,7 +78,8 @@ final class ProcessWatches implements AutoCloseable {
      * Incarnations that have declared a process and aren't watched, with that process; empty if there were several. The
      * least recently used one comes first.
      */
-    private final Map<IncarnationKey, Optional<ProcessIdentity>> unwatched = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<IncarnationKey, Optional<ProcessIdentity>> unwatched =
+            new LinkedHashMap<>(16, 0.75f, true);
 
     ProcessWatches(
             ProcessMonitor monitor, EventLoopTimer timer, UpstreamConnection upstream, Consumer<String> reporter) {
@@ -244,7 +246,7 @@ final class ProcessWatches implements AutoCloseable {
         boolean isNew = !unwatched.containsKey(key);
         unwatched.put(key, process);
         if (unwatched.size() > MAX_UNWATCHED) {
-            unwatched.remove(unwatched.keySet().iterator().next());
+            unwatched.pollFirstEntry();
         }
         return isNew;
     }

@@ -7,10 +7,10 @@ import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ final class RenewalCompressor {
     }
 
     private final SharedSession session;
-    private final Map<InstanceRef, FullCheckIn> byInstanceRef = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<InstanceRef, FullCheckIn> byInstanceRef = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Long, InstanceRef> byHandle = new HashMap<>();
 
     RenewalCompressor(SharedSession session) {
@@ -116,9 +116,7 @@ final class RenewalCompressor {
     private void remember(InstanceRef ref, FullCheckIn full) {
         forget(byInstanceRef.put(ref, full));
         if (byInstanceRef.size() > MAX_KNOWN) {
-            Iterator<FullCheckIn> eldest = byInstanceRef.values().iterator();
-            forget(eldest.next());
-            eldest.remove();
+            forget(byInstanceRef.pollFirstEntry().getValue());
         }
     }
 

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
@@ -61,7 +60,7 @@ final class SharedSession {
     }
 
     private void scheduleTick() {
-        Future<?> unused = timer.schedule(upstream.patience().withoutResponse().dividedBy(TICKS_PER_WAIT), () -> {
+        var _ = timer.schedule(upstream.patience().withoutResponse().dividedBy(TICKS_PER_WAIT), () -> {
             stream.ifPresent(NodeStream::tick);
             scheduleTick();
         });

@@ -19,7 +19,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -177,7 +176,7 @@ final class UpstreamConnection {
             if (isCurrent(channel) && awaitedSinceNanos.isEmpty()) {
                 OptionalLong since = OptionalLong.of(timer.time().nanoTime());
                 awaitedSinceNanos = since;
-                Future<?> unused = timer.schedule(patience.withoutResponse(), () -> {
+                var _ = timer.schedule(patience.withoutResponse(), () -> {
                     if (awaitedSinceNanos.equals(since)) {
                         disconnect(channel);
                     }

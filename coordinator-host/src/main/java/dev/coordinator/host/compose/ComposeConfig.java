@@ -140,9 +140,7 @@ final class ComposeConfig {
                 : new ContainerMount(
                         sourceOf(fields.get(0)),
                         fields.get(1),
-                        !Splitter.on(',')
-                                .splitToList(fields.get(fields.size() - 1))
-                                .contains("ro"));
+                        !Splitter.on(',').splitToList(fields.getLast()).contains("ro"));
     }
 
     private String sourceOf(String given) {

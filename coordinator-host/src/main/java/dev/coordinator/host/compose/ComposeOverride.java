@@ -62,11 +62,11 @@ final class ComposeOverride {
         this.folder = folder;
         this.slice = slice;
         List<Path> existing = existingIn(folder);
-        Set<String> own = existing.size() == 1 ? servicesIfOwn(existing.get(0), slice) : Set.of();
+        Set<String> own = existing.size() == 1 ? servicesIfOwn(existing.getFirst(), slice) : Set.of();
         this.listed = own;
         boolean mayWrite = (existing.isEmpty() || !own.isEmpty()) && Files.isWritable(folder.path());
         this.file = mayWrite
-                ? folder.mainFile().map(main -> existing.isEmpty() ? overrideOf(folder, main) : existing.get(0))
+                ? folder.mainFile().map(main -> existing.isEmpty() ? overrideOf(folder, main) : existing.getFirst())
                 : Optional.empty();
         List<String> working = List.of();
         ComposeConfig read;

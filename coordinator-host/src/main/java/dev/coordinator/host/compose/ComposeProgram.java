@@ -42,7 +42,7 @@ final class ComposeProgram {
     List<String> words() throws IOException {
         if (words.isEmpty()) {
             try {
-                commands.run(HostCommands.QUICK, ContainerEngine.DOCKER.command("compose", "version"));
+                commands.run(ContainerEngine.DOCKER.command("compose", "version"));
                 words = ContainerEngine.DOCKER.command("compose");
             } catch (HostCommands.CommandFailedException noPlugin) {
                 words = List.of(
@@ -75,7 +75,7 @@ final class ComposeProgram {
         command.addAll(options);
         command.add("config");
         try {
-            return new ComposeConfig(commands.run(HostCommands.QUICK, command), files);
+            return new ComposeConfig(commands.run(command), files);
         } catch (HostCommands.CommandFailedException failure) {
             if (failure.wasKilled()) {
                 throw failure;
@@ -93,7 +93,7 @@ final class ComposeProgram {
         command.addAll(command("config", "-q"));
         try {
             return UNSET_VARIABLE
-                    .matcher(commands.run(HostCommands.QUICK, command))
+                    .matcher(commands.run(command))
                     .results()
                     .map(match -> match.group(1))
                     .distinct()

@@ -269,7 +269,7 @@ public final class ComposeProject implements GroupMember {
             if (container.isIn(slice)
                     && container.restartPolicy().equals("no")
                     && wanted.matches("always|unless-stopped|on-failure.*")) {
-                commands.run(HostCommands.QUICK, DOCKER.command("update", "--restart=" + wanted, container.id()));
+                commands.run(DOCKER.command("update", "--restart=" + wanted, container.id()));
             }
         }
     }
@@ -283,7 +283,7 @@ public final class ComposeProject implements GroupMember {
             return List.of(command("up", "--no-start"));
         }
         String first =
-                config().independentService().orElse(config().startedServices().get(0));
+                config().independentService().orElse(config().startedServices().getFirst());
         return List.of(command("up", "--no-start", "--no-deps", first), command("create"));
     }
 
@@ -385,7 +385,6 @@ public final class ComposeProject implements GroupMember {
                 .toList();
         if (!ids.isEmpty()) {
             commands.run(
-                    HostCommands.QUICK,
                     Stream.concat(DOCKER.command("stop").stream(), ids.stream()).toList());
         }
         return !ids.isEmpty();

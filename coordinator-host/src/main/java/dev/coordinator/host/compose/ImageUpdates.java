@@ -1,6 +1,5 @@
 package dev.coordinator.host.compose;
 
-import com.google.common.primitives.Longs;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.service.ContainerEngine;
 import dev.coordinator.host.service.EngineData;
@@ -113,10 +112,10 @@ final class ImageUpdates {
             pull.add("--platform=" + service.text("platform"));
         }
         pull.addAll(List.of("--", service.text("image")));
-        long seconds = Longs.constrainToRange(limit.toSeconds(), 1, FIRST_RESPONSE.toSeconds());
+        long seconds = Math.clamp(limit.toSeconds(), 1, FIRST_RESPONSE.toSeconds());
         List<String> first = new ArrayList<>(List.of("sh", "-c", WITHIN_TIME, "sh", Long.toString(seconds)));
         first.addAll(pull);
-        String output = commands.run(HostCommands.QUICK, first);
+        String output = commands.run(first);
         if (output.strip().endsWith("status=137")) {
             if (!output.contains("Pulling from")) {
                 throw new IOException("the registry is silent");

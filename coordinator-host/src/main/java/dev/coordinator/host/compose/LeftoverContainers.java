@@ -59,7 +59,7 @@ record LeftoverContainers(ComposeOverride files, String slice, HostCommands comm
 
     private void run(List<String> command) throws IOException {
         try {
-            commands.run(HostCommands.QUICK, command);
+            commands.run(command);
         } catch (HostCommands.CommandFailedException changedSince) {
             // The others can still be cleared.
         }

@@ -116,7 +116,7 @@ public final class ProjectChanges {
 
     /** Docker also lists each folder above a file, and the places of mounts. */
     private List<String> writtenFiles(ProjectContainer container) throws IOException {
-        List<String> changes = commands.run(HostCommands.QUICK, ContainerEngine.DOCKER.command("diff", container.id()))
+        List<String> changes = commands.run(ContainerEngine.DOCKER.command("diff", container.id()))
                 .lines()
                 .toList();
         Set<String> noFiles = new HashSet<>(config.targets(container.service()));
@@ -237,7 +237,7 @@ public final class ProjectChanges {
         try {
             return ContainerEngine.DOCKER
                     .inspect("image", List.of(container.data().text("Image")), commands)
-                    .get(0);
+                    .getFirst();
         } catch (HostCommands.CommandFailedException failure) {
             ContainerEngine.requireMissing(failure);
             return container.data();

@@ -45,7 +45,7 @@ record ProjectContainer(EngineData data) {
         List<String> list = ContainerEngine.DOCKER.command(
                 "ps", "--all", "--quiet", "--filter=label=" + LABEL + "oneoff", "--filter=label=" + LABEL + label);
         for (int attempt = 1; ; attempt++) {
-            List<String> ids = commands.run(HostCommands.QUICK, list).lines().toList();
+            List<String> ids = commands.run(list).lines().toList();
             try {
                 return withIds(ids, commands);
             } catch (HostCommands.CommandFailedException removedSince) {
@@ -184,7 +184,7 @@ record ProjectContainer(EngineData data) {
     /** Its output may have passwords. */
     EngineData lastProbe() {
         List<EngineData> probes = data.items("State", "Health", "Log");
-        return probes.isEmpty() ? data.at("State", "Health", "Log") : probes.get(probes.size() - 1);
+        return probes.isEmpty() ? data.at("State", "Health", "Log") : probes.getLast();
     }
 
     ContainerRuns.ContainerLook look() {

@@ -72,7 +72,7 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
     /** The file that Compose reads before an override; empty if {@code .env} chooses the files, or there are several. */
     Optional<String> mainFile() {
         return files.size() == 1 && !settings.containsKey("COMPOSE_FILE")
-                ? Optional.of(files.get(0))
+                ? Optional.of(files.getFirst())
                 : Optional.empty();
     }
 

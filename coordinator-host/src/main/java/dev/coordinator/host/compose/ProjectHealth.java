@@ -86,7 +86,7 @@ final class ProjectHealth {
     }
 
     private ContainerHistory historyOf(ProjectContainer container) {
-        return histories.computeIfAbsent(container.id(), id -> new ContainerHistory(commands));
+        return histories.computeIfAbsent(container.id(), _ -> new ContainerHistory(commands));
     }
 
     private List<PartRuns> runsOf(List<ProjectContainer> containers, List<String> services) throws IOException {
@@ -195,7 +195,7 @@ final class ProjectHealth {
                 hasBeenReady ? LONGEST_REPLACEMENT.plus(config.slowStopTime().orElse(Duration.ZERO)) : Duration.ZERO;
         List<String> lasting = new ArrayList<>();
         absences.forEach((service, clause) -> {
-            if (time.since(absentSinceNanos.computeIfAbsent(service, any -> time.nanoTime()))
+            if (time.since(absentSinceNanos.computeIfAbsent(service, _ -> time.nanoTime()))
                             .compareTo(patience)
                     >= 0) {
                 lasting.add(clause);

@@ -136,7 +136,7 @@ record ProjectStart(String unit, ComposeProgram compose, ComposeConfig config, H
     private void pause() throws InterruptedIOException {
         try {
             commands.time().sleep(PAUSE);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("its start was interrupted");
         }

@@ -36,7 +36,7 @@ record Account(String name, String uid, String gid, String home, boolean isOther
     static boolean exists(String name, Time time) {
         try {
             return !passwdLine(name, time).isBlank();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

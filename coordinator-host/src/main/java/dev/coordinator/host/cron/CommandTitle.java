@@ -115,7 +115,7 @@ final class CommandTitle {
             } else if (word.matches("[;&|()]+")) {
                 steps.add(new ArrayList<>());
             } else {
-                steps.get(steps.size() - 1).add(unquoted(word));
+                steps.getLast().add(unquoted(word));
             }
         }
         return steps;

@@ -1,7 +1,6 @@
 package dev.coordinator.host.cron;
 
 import com.google.common.base.Preconditions;
-import com.google.common.collect.Iterables;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.command.AcceptOption;
@@ -235,8 +234,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     @Override
     public Member failedMember(List<String> commandLine) {
         return UnitLabels.addTo(
-                memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId()),
-                context);
+                memberOptions.memberIgnoringErrors(hostPool(Path.of(commandLine.getLast())), instanceId()), context);
     }
 
     @Override
@@ -279,7 +277,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
 
     private void requireRanges() {
         CommonOptions.requireRange("--catch-up", catchUp, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
-        Duration unusedPatience = waitForJobs.patience();
+        var _ = waitForJobs.patience();
         if (stopTimeout != null) {
             CommonOptions.requireRange("--stop-timeout", stopTimeout, Duration.ZERO, Duration.ofHours(1));
         }
@@ -384,7 +382,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     /** Users are only a warning here, because a file is often checked on another host than it runs on. */
     private Crontab check(CrontabFile file, Dialect dialect, JobSpecs specs) {
         String text = requireValid(file.path(), file::read);
-        Crontab unused = requireValid(file.path(), () -> CrontabParser.parse(text, dialect));
+        var _ = requireValid(file.path(), () -> CrontabParser.parse(text, dialect));
         Crontab crontab = readerForCheck(dialect, specs).parse(text, specs);
         if (!crontab.ambiguousLines().isEmpty()) {
             throw new UsageException(file + ": " + Crontab.describe(crontab.ambiguousLines()) + ".");
@@ -415,13 +413,13 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                 if (context.hasEndpoints()) {
                     return new RecordedJobs(context).poolsBelow(prefix);
                 }
-            } catch (IllegalArgumentException | UsageException e) {
+            } catch (IllegalArgumentException | UsageException _) {
                 warn("The cluster can't be asked for its jobs. Jobs that already run may have other names.");
             }
             return Optional.of(Set.copyOf(earlierPools));
         };
         return new CrontabReader(
-                dialect, new JobNaming(option, earlier, uses -> {}), records, () -> earlierPools, this::warn);
+                dialect, new JobNaming(option, earlier, _ -> {}), records, () -> earlierPools, this::warn);
     }
 
     private static <T> T requireValid(Path file, Supplier<T> reading) {
@@ -499,7 +497,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         }
         try {
             return ZoneId.of(zone);
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw new UsageException("--time-zone '" + zone + "' is unknown. Use a name such as Europe/Berlin or UTC.");
         }
     }

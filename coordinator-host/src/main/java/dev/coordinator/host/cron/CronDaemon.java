@@ -2,7 +2,6 @@ package dev.coordinator.host.cron;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
@@ -17,6 +16,7 @@ import dev.coordinator.host.run.JobHost;
 import dev.coordinator.host.run.RunLog;
 import dev.coordinator.host.run.SupervisedJob;
 import dev.coordinator.host.run.SupervisedJob.JobSpec;
+import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
 import java.nio.file.Path;
@@ -97,10 +97,8 @@ final class CronDaemon {
         try (JobHost host = JobHost.open(context, stateRoot, member, log::report)) {
             host.reportStandIn(log::alert);
             // One thread, so that many jobs with the same due time don't open as many connections.
-            ExecutorService reader = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
-                    .setDaemon(true)
-                    .setNameFormat("cron-reader")
-                    .build());
+            ExecutorService reader = Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().daemon().name("cron-reader").factory());
             edits = Optional.of(new EditedLines(
                     host.membership(), () -> new ClusterReads(context), reader, log::alert, context.time()));
             try {
@@ -129,7 +127,8 @@ final class CronDaemon {
         while (membership.status().role() != MemberRole.SUPERSEDED) {
             // No job can run before the first response, and its names may depend on that response.
             if (membership.isRegistered()) {
-                readsAtOnce |= naming.follow(labelsOfOtherPrimary(membership));
+                readsAtOnce |= naming.follow(
+                        OtherPrimary.of(membership).map(KnownPrimary::labels).orElse(Map.of()));
                 if (isNameCheckDue(membership) && reader.isOutdated()) {
                     reader.forgetChoices();
                     readsAtOnce = true;
@@ -173,14 +172,6 @@ final class CronDaemon {
 
     private String nextSignal(Duration timeout) throws InterruptedException {
         return context.time().poll(signals, timeout).orElse("");
-    }
-
-    private Map<String, String> labelsOfOtherPrimary(Membership membership) {
-        return membership
-                .primary()
-                .filter(primary -> !primary.instanceId().equals(member.instanceId()))
-                .map(KnownPrimary::labels)
-                .orElse(Map.of());
     }
 
     private void reload(JobHost host, CrontabReader reader, JobNaming naming, boolean evenIfUnchanged) {

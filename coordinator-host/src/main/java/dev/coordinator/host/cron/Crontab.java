@@ -252,7 +252,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
             return word.text();
         }
         // The title reads quotes and redirections as the shell does.
-        String program = Splitter.on(' ').splitToList(CommandTitle.of(command)).get(0);
+        String program = Splitter.on(' ').splitToList(CommandTitle.of(command)).getFirst();
         return HINT.matcher(program).matches() ? shortened(program) : "job";
     }
 

@@ -362,19 +362,19 @@ final class CrontabParser {
                         + (dialect.hasUserColumn() ? ", a user" : "") + " and a command");
         String scheduleText = String.join(" ", words.subList(0, fields));
         JobSchedule schedule = CronLine.parse(scheduleText, zone);
-        requireNoExtraColumn(Splitter.on(BLANKS).splitToList(words.get(fields)).get(0));
+        requireNoExtraColumn(Splitter.on(BLANKS).splitToList(words.get(fields)).getFirst());
         List<String> parts = splitAtPercentSigns(withoutMailOption(words.get(columns - 1)));
-        require(!parts.get(0).isBlank(), "the command is empty");
+        require(!parts.getFirst().isBlank(), "the command is empty");
         warnIf(
                 parts.size() > 1
-                        && (parts.get(0).endsWith("+")
-                                || !CLOSED_QUOTES.matcher(parts.get(0)).matches()),
+                        && (parts.getFirst().endsWith("+")
+                                || !CLOSED_QUOTES.matcher(parts.getFirst()).matches()),
                 "as in cron, % ends the command and begins its input. For a percent sign, write \\%");
         warnIf(
-                daemons.isEmpty() && CommandInspection.disguisesWork(parts.get(0)),
+                daemons.isEmpty() && CommandInspection.disguisesWork(parts.getFirst()),
                 "work that & or &> starts with setsid -w or su -p looks like a daemon. So a daemon that this line starts"
                         + " is taken for work, and is stopped with the lease");
-        DelegatedWork.warningFor(parts.get(0)).ifPresent(this::warn);
+        DelegatedWork.warningFor(parts.getFirst()).ifPresent(this::warn);
         require(entries.size() < MAX_JOBS, "a crontab may have at most " + MAX_JOBS + " jobs");
         name.ifPresent(this::claim);
         entries.add(new CrontabEntry(
@@ -384,7 +384,7 @@ final class CrontabParser {
                 zone,
                 schedule,
                 dialect.hasUserColumn() ? Optional.of(words.get(fields)) : Optional.empty(),
-                parts.get(0),
+                parts.getFirst(),
                 input(parts.subList(1, parts.size())),
                 ImmutableSortedMap.copyOf(variables),
                 timeLimit,

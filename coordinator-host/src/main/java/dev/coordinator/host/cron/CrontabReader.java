@@ -53,12 +53,12 @@ final class CrontabReader implements FollowedCrontab.Reader {
         }
 
         Candidate among(Predicate<String> exists) {
-            return first(usual, exists).or(() -> first(others, exists)).orElse(usual.get(usual.size() - 1));
+            return first(usual, exists).or(() -> first(others, exists)).orElse(usual.getLast());
         }
 
         /** Other hosts may have the job, and to run it twice is worse than to show its former name. */
         Candidate withoutRecords(Predicate<String> isKnownHere) {
-            return first(usual, isKnownHere).orElse(usual.get(0));
+            return first(usual, isKnownHere).orElse(usual.getFirst());
         }
 
         private static Optional<Candidate> first(List<Candidate> candidates, Predicate<String> exists) {
@@ -170,7 +170,7 @@ final class CrontabReader implements FollowedCrontab.Reader {
         return usualNames.stream()
                 .map(names -> new LineNames(
                         names,
-                        others.getOrDefault(names.get(0).entry().line(), List.of()).stream()
+                        others.getOrDefault(names.getFirst().entry().line(), List.of()).stream()
                                 .filter(other -> !taken.contains(other.name()))
                                 .toList()))
                 .toList();
@@ -204,7 +204,7 @@ final class CrontabReader implements FollowedCrontab.Reader {
 
     private static boolean hasLostToolName(List<LineNames> lines, List<Candidate> chosen) {
         for (int at = 0; at < lines.size(); at++) {
-            if (lines.get(at).usual().get(0).entry().givenName().isPresent()
+            if (lines.get(at).usual().getFirst().entry().givenName().isPresent()
                     && chosen.get(at).entry().givenName().isEmpty()) {
                 return true;
             }
@@ -217,7 +217,7 @@ final class CrontabReader implements FollowedCrontab.Reader {
         Set<String> pools = records.poolsBelow(prefix).orElse(Set.of());
         return lines.stream()
                 .filter(line -> !line.others().isEmpty())
-                .map(line -> line.usual().get(0))
+                .map(line -> line.usual().getFirst())
                 .anyMatch(usual -> usual.entry().givenName().isPresent() && pools.contains(prefix + usual.name()));
     }
 

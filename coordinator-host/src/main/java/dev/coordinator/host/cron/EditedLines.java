@@ -5,6 +5,7 @@ import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Membership;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.run.RunObjection;
+import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.HostProblem;
@@ -97,7 +98,7 @@ final class EditedLines implements RunObjection {
 
     /** Call it regularly, from one thread. */
     void observe() {
-        agreement = otherPrimary()
+        agreement = OtherPrimary.of(hosts)
                 .filter(primary -> ownFingerprint().equals(primary.labels().get(JobLabels.FILE)))
                 .map(KnownPrimary::instanceId)
                 .map(decider -> agreementWith(decider)
@@ -115,7 +116,7 @@ final class EditedLines implements RunObjection {
      */
     @Override
     public CompletableFuture<Optional<String>> reasonToSkip(Membership job, Supplier<Duration> lateness) {
-        Optional<String> other = otherPrimary().map(KnownPrimary::instanceId);
+        Optional<String> other = OtherPrimary.of(hosts).map(KnownPrimary::instanceId);
         if (other.isEmpty()) {
             return NONE.reasonToSkip(job, lateness);
         }
@@ -179,11 +180,6 @@ final class EditedLines implements RunObjection {
                 .map(instance -> instance.getLabelsMap().get(JobLabels.FILE));
     }
 
-    private Optional<KnownPrimary> otherPrimary() {
-        return hosts.primary()
-                .filter(primary -> !primary.instanceId().equals(hosts.member().instanceId()));
-    }
-
     private boolean runsInDoubt(Throwable failure) {
         if (hasOtherFile()) {
             alerts.accept("The jobs of the other hosts can't be read, so an edited line may run in both versions.");
@@ -196,7 +192,7 @@ final class EditedLines implements RunObjection {
     }
 
     private boolean hasOtherFile() {
-        return otherPrimary()
+        return OtherPrimary.of(hosts)
                 .map(primary -> primary.labels().get(JobLabels.FILE))
                 .filter(fingerprint -> !fingerprint.equals(ownFingerprint()))
                 .isPresent();
@@ -209,7 +205,7 @@ final class EditedLines implements RunObjection {
     /** Present from a skipped run until the files agree, or the deciding host has yet another one. */
     Optional<HostProblem> problem() {
         Optional<String> file = skippedFor;
-        return otherPrimary()
+        return OtherPrimary.of(hosts)
                 .filter(primary -> hasOtherFile()
                         && file.equals(Optional.ofNullable(primary.labels().get(JobLabels.FILE))))
                 .map(primary -> HostProblem.newBuilder()

@@ -168,7 +168,7 @@ record JobSpecs(
                 List.of("false"),
                 new Login(Optional.empty(), Map.of(), "/", false),
                 Daemons.STOP,
-                new Detachment("", line -> {}, false),
+                new Detachment("", _ -> {}, false),
                 RunSettings.withTimeLimit(Optional.empty()),
                 List.of());
     }

@@ -54,7 +54,7 @@ final class OtherCrontab {
                 ? Optional.empty()
                 : Optional.of(new Risk(
                         "other-crontab",
-                        SanitizedText.of(others.get(0).getInstanceId()) + " runs another crontab in the pools "
+                        SanitizedText.of(others.getFirst().getInstanceId()) + " runs another crontab in the pools "
                                 + host.pool() + "/*. Of two jobs with one name, only one would run",
                         "Give an unrelated crontab its own --pool-prefix. If it is a new version, give it to that"
                                 + " host first"));

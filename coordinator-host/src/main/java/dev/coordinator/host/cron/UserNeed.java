@@ -21,7 +21,7 @@ record UserNeed(String name, Function<String, Account> accounts) implements Star
     public Optional<String> obstacle() {
         try {
             if (!isLocal()) {
-                Account unused = accounts.apply(name);
+                var _ = accounts.apply(name);
             }
             return Optional.empty();
         } catch (IllegalArgumentException e) {

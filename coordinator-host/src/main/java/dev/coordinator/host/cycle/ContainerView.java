@@ -73,7 +73,7 @@ record ContainerView(
     }
 
     private JsonObject instance(String id, String hostname, Optional<Instance> member) {
-        JsonObject instance = object("ha", member.map(known -> withTimes(new JsonObject(), member)));
+        JsonObject instance = object("ha", member.map(_ -> withTimes(new JsonObject(), member)));
         instance.addProperty("id", id);
         instance.addProperty("container_id", pool.getName());
         instance.addProperty("hostname", hostname);

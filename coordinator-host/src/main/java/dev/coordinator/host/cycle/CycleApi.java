@@ -26,7 +26,7 @@ final class CycleApi {
     record CycleResponse(int status, JsonObject body, Consumer<BooleanSupplier> onEnd) {
 
         static CycleResponse of(CycleException error) {
-            return new CycleResponse(error.status(), error.envelope(), wasRead -> {});
+            return new CycleResponse(error.status(), error.envelope(), _ -> {});
         }
 
         static CycleResponse ofData(JsonElement data, Consumer<BooleanSupplier> onEnd) {
@@ -59,9 +59,9 @@ final class CycleApi {
         return switch (request.method() + " " + request.path()) {
             case "POST /v1/ha/election/checkin", "POST /v1/ha/checkin" -> checkIn(request, arrivedNanos);
             case "GET /v1/container" ->
-                CycleResponse.ofData(read(request, arrivedNanos).container(), wasRead -> {});
+                CycleResponse.ofData(read(request, arrivedNanos).container(), _ -> {});
             case "GET /v1/container/instances" ->
-                CycleResponse.ofData(read(request, arrivedNanos).instances(), wasRead -> {});
+                CycleResponse.ofData(read(request, arrivedNanos).instances(), _ -> {});
             default ->
                 throw new CycleException(
                         "404.uri",

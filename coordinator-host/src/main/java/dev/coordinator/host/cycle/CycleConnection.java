@@ -125,7 +125,7 @@ record CycleConnection(Time time, SocketChannel channel) {
                             .findFirst(),
                     head.headers().get("X-CYCLE-TOKEN", ""),
                     body);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new CycleException("400.invalid-syntax", "the path has an invalid escape sequence");
         }
     }

@@ -58,7 +58,7 @@ record CycleReport(String token, boolean electable, int priority) {
         }
         try {
             return value.getAsBigDecimal().intValueExact();
-        } catch (ArithmeticException | NumberFormatException e) {
+        } catch (ArithmeticException | NumberFormatException _) {
             throw invalid(rule, value);
         }
     }

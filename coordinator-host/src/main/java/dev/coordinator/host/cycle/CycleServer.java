@@ -1,6 +1,5 @@
 package dev.coordinator.host.cycle;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
 import dev.coordinator.host.cycle.CycleApi.CycleResponse;
@@ -36,10 +35,8 @@ public final class CycleServer implements AutoCloseable {
     private final ServerSocketChannel listener;
     private final UnixSocketFile file;
     private final Consumer<String> reporter;
-    private final ThreadFactory threads = new ThreadFactoryBuilder()
-            .setDaemon(true)
-            .setNameFormat("coordctl-cycle")
-            .build();
+    private final ThreadFactory threads =
+            Thread.ofPlatform().daemon().name("coordctl-cycle").factory();
     private final ThreadPoolExecutor requests = pool(MAX_CONNECTIONS);
 
     /** Apart from the requests, so that idle connections don't delay a release. Has one thread per busy instance. */
@@ -87,7 +84,7 @@ public final class CycleServer implements AutoCloseable {
             throw e;
         }
         server.threads.newThread(server::acceptAll).start();
-        Future<?> unused = server.timer.scheduleWithFixedDelay(server::runDue, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = server.timer.scheduleWithFixedDelay(server::runDue, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         return server;
     }
 

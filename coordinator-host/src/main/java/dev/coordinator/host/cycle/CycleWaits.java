@@ -37,7 +37,7 @@ final class CycleWaits {
         long startNanos = time.nanoTime();
         try {
             time.sleep(pause);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             sleep(time, pause.minus(time.since(startNanos)));
             Thread.currentThread().interrupt();
         }

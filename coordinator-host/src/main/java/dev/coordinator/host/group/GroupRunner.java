@@ -3,7 +3,6 @@ package dev.coordinator.host.group;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
@@ -143,11 +142,11 @@ public final class GroupRunner implements SupervisedWork {
         this.time = time;
         this.startNanos = time.nanoTime();
         int count = group.members().size() + THREADS_BESIDE_QUESTIONS;
-        ThreadFactory factory = new ThreadFactoryBuilder()
-                .setNameFormat("coordctl-group")
-                .setDaemon(true)
-                .setUncaughtExceptionHandler((thread, error) -> onCrash.accept(error))
-                .build();
+        ThreadFactory factory = Thread.ofPlatform()
+                .daemon()
+                .name("coordctl-group")
+                .uncaughtExceptionHandler((_, error) -> onCrash.accept(error))
+                .factory();
         this.threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     }
 

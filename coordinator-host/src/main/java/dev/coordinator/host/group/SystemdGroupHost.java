@@ -224,7 +224,7 @@ final class SystemdGroupHost implements GroupHost {
         // The backstop doesn't wait for a single container outside its slice.
         for (EngineContainer container : guarded.service().members(EngineContainer.class)) {
             try {
-                boolean unused = container.runsOutsideGate() && container.stopUninspected();
+                var _ = container.runsOutsideGate() && container.stopUninspected();
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 return Optional.of(container.subject() + " can't be stopped: " + e.getMessage());
             }

@@ -117,8 +117,8 @@ final class WatchedMember {
 
     private void noteRuns(Duration now, List<PartRuns> parts) {
         runs.keySet().retainAll(parts.stream().map(PartRuns::subject).toList());
-        parts.forEach(part -> runs.computeIfAbsent(part.subject(), any -> new RunVerdict(part))
-                .observe(now, part));
+        parts.forEach(part ->
+                runs.computeIfAbsent(part.subject(), _ -> new RunVerdict(part)).observe(now, part));
     }
 
     private <T> List<T> ofRuns(Function<RunVerdict, Optional<T>> question) {

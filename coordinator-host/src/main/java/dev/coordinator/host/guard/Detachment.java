@@ -38,7 +38,7 @@ public record Detachment(
 
     /** For a process whose output is of no interest. */
     public static Detachment silent() {
-        return new Detachment("", line -> {}, true, Optional.empty(), true);
+        return new Detachment("", _ -> {}, true, Optional.empty(), true);
     }
 
     Detachment copyingErrorsTo(Consumer<String> receiver) {
@@ -115,8 +115,6 @@ public record Detachment(
     }
 
     private static void startThread(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name(name).start(task);
     }
 }

@@ -64,7 +64,7 @@ final class GuardFile implements ProgramGuard.NativeGuard {
         byte[] content = RunResources.GUARD.orElseThrow(() -> new IOException("this build of coordctl has no guard for "
                 + RunResources.MACHINE + " (building it needs a C compiler such as gcc)"));
         GuardFile guard = new GuardFile(content, jar, roots.candidatesFrom(stateRoot), time);
-        Path unused = guard.file();
+        var _ = guard.file();
         return guard;
     }
 

@@ -25,9 +25,9 @@ record GuardKills(Optional<Duration> after, Set<Path> cgroups) {
     GuardKills with(String report) {
         List<String> words = Splitter.on(' ').limit(2).splitToList(report);
         return new GuardKills(
-                words.get(0).equals("leftovers")
+                words.getFirst().equals("leftovers")
                         ? Optional.empty()
-                        : Optional.of(Duration.ofMillis(10 * Long.parseLong(words.get(0)))),
+                        : Optional.of(Duration.ofMillis(10 * Long.parseLong(words.getFirst()))),
                 ImmutableSet.<Path>builder()
                         .addAll(cgroups)
                         .addAll(words.stream().skip(1).map(Path::of).iterator())

@@ -127,9 +127,7 @@ public final class GuardedProcess {
 
     /** Lets the guard start the program, as soon as it is ready. */
     public void begin(GuardRequest request) {
-        Thread thread = new Thread(() -> follow(request), ProgramGuard.NAME);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name(ProgramGuard.NAME).start(() -> follow(request));
     }
 
     /** Ends a guard for which {@link #begin} won't be called. */
@@ -229,7 +227,7 @@ public final class GuardedProcess {
             state.noteDeadGuard();
         }
         listeners.onChange().run();
-        boolean unused = service.stopWithoutGuard(delay -> time.awaitUninterruptibly(delay, end::await));
+        var _ = service.stopWithoutGuard(delay -> time.awaitUninterruptibly(delay, end::await));
     }
 
     /** The service that it stands for. */

@@ -175,7 +175,7 @@ public final class GuardedService {
             if (!addresses.isEmpty()) {
                 replace(leaseEnd, (uptime + "\n").getBytes(StandardCharsets.UTF_8));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // They keep the earlier time, which is safe.
         }
     }
@@ -226,7 +226,7 @@ public final class GuardedService {
     public boolean stopBeforeJoining(
             ProgramGuard guard, Duration stopTime, Predicate<Duration> awaitsSignal, Consumer<String> alerts) {
         try {
-            GuardRequest unused = prepare(guard, Map.of(), stopTime);
+            var _ = prepare(guard, Map.of(), stopTime);
         } catch (IOException e) {
             throw new RunRejectedException(ExitStatus.FAILED, "Can't guard " + subject() + ": " + e.getMessage() + ".");
         }

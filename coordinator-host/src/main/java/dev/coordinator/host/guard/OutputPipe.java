@@ -78,7 +78,7 @@ final class OutputPipe {
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
                 spareReader = Optional.of(reader);
-                int unusedConfirmation = reader.getInputStream().read();
+                var _ = reader.getInputStream().read();
             }
         } catch (IOException canStartNoProcess) {
             // The pipe has a reader as long as coordctl runs.

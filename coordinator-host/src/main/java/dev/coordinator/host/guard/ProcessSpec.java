@@ -106,13 +106,9 @@ public record ProcessSpec(
 
     /** Moves the line of a {@link #shellCommand} into the environment, where {@code pgrep -f} doesn't find it. */
     public ProcessSpec withHiddenLine() {
-        List<String> shell = List.of(command.get(0), "-c", "eval \"unset " + LINE + "; $" + LINE + "\"");
+        List<String> shell = List.of(command.getFirst(), "-c", "eval \"unset " + LINE + "; $" + LINE + "\"");
         return new ProcessSpec(shell, environment, stopSignal, input, detachment, login, daemons, service)
-                .with(LINE, commandLine());
-    }
-
-    private String commandLine() {
-        return command.get(command.size() - 1);
+                .with(LINE, command.getLast());
     }
 
     /** Adds the variables for the epoch of a lease, and the reason for the start. */
@@ -140,7 +136,7 @@ public record ProcessSpec(
 
     /** The command as the user has written it. The line of a crontab is the last argument of its shell. */
     public String commandText() {
-        return login.isPresent() ? commandLine() : String.join(" ", command);
+        return login.isPresent() ? command.getLast() : String.join(" ", command);
     }
 
     /** Values in which the directories of its scripts may be named. */

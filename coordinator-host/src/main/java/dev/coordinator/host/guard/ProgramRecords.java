@@ -47,7 +47,7 @@ public final class ProgramRecords {
         try {
             recordFirstProcess();
             removeEnded();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return; // Tried again with the next call. Until then, the marks deny the next incarnation a quick restart.
         }
         List<ProcessSession> sessions = marks.keySet().stream()

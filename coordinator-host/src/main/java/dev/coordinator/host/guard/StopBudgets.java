@@ -38,7 +38,7 @@ public final class StopBudgets {
         this.reader = reader;
         this.background = background;
         this.settings = first;
-        StopTimeBudget unused = known();
+        var _ = known();
     }
 
     /** For a program that never asks for more settings than these. */
@@ -78,7 +78,7 @@ public final class StopBudgets {
 
     private synchronized void learn(LeaseSettings read) {
         try {
-            StopTimeBudget unused = StopTimeBudget.of(asked, usual.get(), Optional.of(read));
+            var _ = StopTimeBudget.of(asked, usual.get(), Optional.of(read));
             settings = Optional.of(read);
         } catch (IllegalArgumentException tooLongForTheLease) {
             // The provisional time stays, which the supervisor reduces.

@@ -142,7 +142,7 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, Duration pl
                     asked.orElse(usual), asked.orElse(min(usual, DEFAULT)), asked.orElse(min(usual, USUAL_MAX)), true);
         }
         Duration max = leaseSettings.get().maxStopTime();
-        if (max.isNegative() || max.isZero()) {
+        if (!max.isPositive()) {
             throw new IllegalArgumentException("the pool's lease is too short to run a program: half of lease_ttl -"
                     + " safety_margin - check_in_interval must be above " + exact(RESERVE) + ", with "
                     + leaseSettings.get().describe());

@@ -26,17 +26,13 @@ final class TimedInspection {
         if (done.getCount() == 0) {
             CountDownLatch thisDone = new CountDownLatch(1);
             done = thisDone;
-            Thread thread = new Thread(
-                    () -> {
-                        try {
-                            latestResult = inspection.getAsBoolean();
-                        } finally {
-                            thisDone.countDown();
-                        }
-                    },
-                    "inspection");
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().daemon().name("inspection").start(() -> {
+                try {
+                    latestResult = inspection.getAsBoolean();
+                } finally {
+                    thisDone.countDown();
+                }
+            });
             time.awaitUninterruptibly(TIMEOUT, thisDone::await);
         }
         return latestResult;

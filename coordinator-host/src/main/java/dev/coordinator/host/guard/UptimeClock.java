@@ -50,7 +50,7 @@ public final class UptimeClock {
 
     /** Offset to {@code /proc/uptime}, in hundredths of a second. */
     synchronized long offset() {
-        long unused = hundredths();
+        var _ = hundredths();
         return offset;
     }
 }

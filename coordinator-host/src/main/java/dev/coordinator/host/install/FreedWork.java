@@ -79,10 +79,8 @@ final class FreedWork {
     }
 
     private void turnOffRestarts(ContainerEngine engine, String container) throws IOException {
-        String policy = commands.run(
-                        HostCommands.QUICK,
-                        engine.command(
-                                "container", "inspect", "--format", "{{.HostConfig.RestartPolicy.Name}}", container))
+        String policy = commands.run(engine.command(
+                        "container", "inspect", "--format", "{{.HostConfig.RestartPolicy.Name}}", container))
                 .strip();
         if (List.of("", "no").contains(policy) || (engine == ContainerEngine.PODMAN && !restartsAtBoot())) {
             return;
@@ -90,7 +88,7 @@ final class FreedWork {
         plan.add(
                 "Turn off the restart policy of the container " + container,
                 () -> attempt(container, () -> {
-                    commands.run(HostCommands.QUICK, engine.command("update", "--restart=no", container));
+                    commands.run(engine.command("update", "--restart=no", container));
                     undoCommands.add("sudo " + engine.program() + " update --restart=" + policy + " " + container);
                 }));
     }

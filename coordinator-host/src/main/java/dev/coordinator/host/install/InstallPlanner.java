@@ -1,7 +1,6 @@
 package dev.coordinator.host.install;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Lists;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.host.compose.ComposeProject;
 import dev.coordinator.host.install.HostPlan.HostStep;
@@ -146,7 +145,7 @@ final class InstallPlanner {
         if (projects.isEmpty()) {
             return Optional.empty();
         }
-        ProjectSteps steps = new ProjectSteps(plan, commands, projects.get(0), wanted.projectOptions());
+        ProjectSteps steps = new ProjectSteps(plan, commands, projects.getFirst(), wanted.projectOptions());
         steps.prepare();
         return Optional.of(steps);
     }
@@ -345,7 +344,7 @@ final class InstallPlanner {
 
     /** coordctl would stop them too, but with a deadline. No lease limits this first stop. */
     private void stopIfRunning(List<MemberPlan> members) throws IOException {
-        for (MemberPlan member : Lists.reverse(members)) {
+        for (MemberPlan member : members.reversed()) {
             String subject = member.member().subject();
             if (member.member() instanceof ComposeProject project) {
                 // Containers from before the change of the Compose file are outside the slice.

@@ -116,7 +116,7 @@ final class InstallationReader {
                 .orElseThrow(() -> new UsageException(
                         "--check-options is only for a group. For a crontab, use: coordctl cron --check")));
         requireNoEngine(group);
-        LeaseSettings unused = leaseFor(group, runArguments(group.pool(), group.options(), () -> "any"));
+        var _ = leaseFor(group, runArguments(group.pool(), group.options(), () -> "any"));
     }
 
     /** What {@link #read} has found to warn of. */
@@ -364,7 +364,7 @@ final class InstallationReader {
         request.pool().ifPresent(pool -> words.add("--pool=" + pool));
         DaemonArguments arguments = DaemonArguments.parse(new CommandLine(new AgentCommand()), words);
         arguments.requireNone("--sockets");
-        boolean unused = isPermitted(request.application()); // Any response shows that the cluster knows the token.
+        var _ = isPermitted(request.application()); // Any response shows that the cluster knows the token.
         return installation(HostUnit.AGENT, arguments, Optional.empty(), Optional.empty());
     }
 
@@ -438,7 +438,7 @@ final class InstallationReader {
         try {
             return Files.readString(cluster.root().resolve("proc/sys/kernel/hostname"))
                     .strip();
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new UsageException("The name of this host can't be read. Give each host a different --id.");
         }
     }

@@ -93,7 +93,7 @@ final class InstalledInstances {
             return true;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode() == Status.Code.NOT_FOUND;
-        } catch (ClusterUnavailableException | OutcomeUnknownException | UsageException e) {
+        } catch (ClusterUnavailableException | OutcomeUnknownException | UsageException _) {
             return false;
         }
     }

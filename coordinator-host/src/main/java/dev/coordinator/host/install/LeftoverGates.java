@@ -25,7 +25,7 @@ final class LeftoverGates {
             if (name.isPresent()
                     && plan.read(new HostUnit(HostUnit.UnitKind.SERVICE, name.get()).settingsFile())
                             .isEmpty()) {
-                rules.computeIfAbsent(name.get(), any -> new TreeMap<>()).put(rule.getKey(), rule.getValue());
+                rules.computeIfAbsent(name.get(), _ -> new TreeMap<>()).put(rule.getKey(), rule.getValue());
             }
         }
     }

@@ -62,7 +62,7 @@ final class OmittedMembers {
         try {
             return commands.find(engine.program()).isPresent()
                     && !engine.isStopped(commands)
-                    && !commands.run(HostCommands.QUICK, engine.command("ps", "--quiet", "--filter=" + filter))
+                    && !commands.run(engine.command("ps", "--quiet", "--filter=" + filter))
                             .isBlank();
         } catch (HostCommands.CommandFailedException hasNoDaemon) {
             return false;

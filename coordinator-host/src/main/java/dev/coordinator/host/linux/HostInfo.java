@@ -52,7 +52,7 @@ public final class HostInfo {
             throw new RunRejectedException(NOT_FOUND, "The program '" + program + "' was not found.");
         }
         if (files.stream().noneMatch(HostInfo::mayExecute)) {
-            throw new RunRejectedException(NOT_EXECUTABLE, files.get(0) + " is not executable.");
+            throw new RunRejectedException(NOT_EXECUTABLE, files.getFirst() + " is not executable.");
         }
     }
 

@@ -124,7 +124,7 @@ public final class InheritedProcessState {
             List<String> read =
                     last.stream().map(word -> new String(word, SYSTEM_CHARSET)).toList();
             return read.equals(command) ? last : encoded;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return encoded;
         }
     }

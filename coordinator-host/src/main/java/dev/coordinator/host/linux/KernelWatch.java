@@ -82,9 +82,7 @@ public final class KernelWatch implements AutoCloseable {
      */
     public static KernelWatch open(NativeLibc libc, Runnable onChange) throws IOException {
         KernelWatch watch = new KernelWatch(libc);
-        Thread thread = new Thread(() -> watch.reportChanges(onChange), "kernel-watch");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("kernel-watch").start(() -> watch.reportChanges(onChange));
         return watch;
     }
 

@@ -69,9 +69,7 @@ public final class NotifySocket implements AutoCloseable {
         byte[] own = socketAddress(address);
         call("setsockopt", descriptor, SOL_SOCKET, SO_PASSCRED, new int[] {1}, Integer.BYTES);
         call("bind", descriptor, own, own.length);
-        Thread thread = new Thread(() -> receiveAll(listener), "notify-socket");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("notify-socket").start(() -> receiveAll(listener));
         isListening = true;
     }
 

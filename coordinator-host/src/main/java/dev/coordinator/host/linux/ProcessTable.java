@@ -95,7 +95,7 @@ public final class ProcessTable {
         boolean mayLackChild = true;
         for (int listing = 0; mayLackChild && listing < MAX_LISTINGS; listing++) {
             mayLackChild = false;
-            String[] names = PROC.toFile().list((directory, name) -> Character.isDigit(name.charAt(0)));
+            String[] names = PROC.toFile().list((_, name) -> Character.isDigit(name.charAt(0)));
             for (String name : names == null ? new String[0] : names) {
                 long id = Long.parseLong(name);
                 if (!processes.containsKey(id)) {

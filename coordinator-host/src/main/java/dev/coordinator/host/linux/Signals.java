@@ -54,7 +54,7 @@ public final class Signals {
         try {
             Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
             for (String name : names) {
-                InvocationHandler call = (proxy, method, arguments) -> {
+                InvocationHandler call = (_, _, _) -> {
                     handler.accept(name);
                     return null;
                 };
@@ -81,19 +81,15 @@ public final class Signals {
     }
 
     private static void followQuits(Path reports, Consumer<String> handler) {
-        Thread thread = new Thread(
-                () -> {
-                    try (BufferedReader lines = Files.newBufferedReader(reports, StandardCharsets.US_ASCII)) {
-                        while (lines.readLine() != null) {
-                            handler.accept(QUIT);
-                        }
-                    } catch (IOException e) {
-                        return; // QUIT is ignored, as without the launch script.
-                    }
-                },
-                "coordctl-quit");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("coordctl-quit").start(() -> {
+            try (BufferedReader lines = Files.newBufferedReader(reports, StandardCharsets.US_ASCII)) {
+                while (lines.readLine() != null) {
+                    handler.accept(QUIT);
+                }
+            } catch (IOException _) {
+                return; // QUIT is ignored, as without the launch script.
+            }
+        });
     }
 
     /** Exit status for a process that a signal has ended, as shells define it. */

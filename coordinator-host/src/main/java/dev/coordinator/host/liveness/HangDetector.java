@@ -67,17 +67,13 @@ public interface HangDetector {
 
     /** Waits on a thread of its own, which closing the registration interrupts. */
     static Registration awaitOnThread(String name, HangWait wait, Consumer<String> onHang) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        onHang.accept(wait.await());
-                    } catch (InterruptedException closed) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                name);
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = Thread.ofPlatform().daemon().name(name).start(() -> {
+            try {
+                onHang.accept(wait.await());
+            } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+            }
+        });
         return thread::interrupt;
     }
 }

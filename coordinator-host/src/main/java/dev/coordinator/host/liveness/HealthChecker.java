@@ -99,21 +99,17 @@ public final class HealthChecker {
 
     /** Keeps {@link #failure} current, on a separate thread, until the process ends. */
     public void start(Runnable afterEachCheck) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        while (true) {
-                            time.sleep(interval);
-                            boolean unused = check();
-                            afterEachCheck.run();
-                        }
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "coordctl-health");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("coordctl-health").start(() -> {
+            try {
+                while (true) {
+                    time.sleep(interval);
+                    var _ = check();
+                    afterEachCheck.run();
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     private void report(Membership membership) {

@@ -37,7 +37,7 @@ final class LivenessCheck implements HangDetector, StartNeed {
     /** Why the latest probe had no verdict; empty if it had one. */
     private volatile Optional<String> defect = Optional.empty();
 
-    private volatile Consumer<Optional<String>> defectListener = text -> {};
+    private volatile Consumer<Optional<String>> defectListener = _ -> {};
 
     /** @param subject names the probe in messages: "the command" */
     LivenessCheck(
@@ -148,7 +148,7 @@ final class LivenessCheck implements HangDetector, StartNeed {
             Duration left = timing.interval();
             while (!hasPassed && left.compareTo(LONGEST_FIRST_INTERVAL) > 0) {
                 time.sleep(LONGEST_FIRST_INTERVAL);
-                Optional<String> unused = attempt();
+                var _ = attempt();
                 left = Comparators.max(Duration.ZERO, timing.interval().minus(time.since(beginNanos)));
             }
             time.sleep(left);

@@ -115,11 +115,11 @@ public final class LivenessOptions {
         } else if (url != null) {
             URI parsed = parseUrl(url);
             subject = "the request to " + parsed.getRawAuthority(); // The rest may contain a secret.
-            probes = epoch -> SocketProbe.http(parsed, time);
+            probes = _ -> SocketProbe.http(parsed, time);
         } else if (address != null) {
             HostAndPort parsed = parseAddress(address);
             subject = "the connection to " + parsed;
-            probes = epoch -> SocketProbe.tcp(parsed, time);
+            probes = _ -> SocketProbe.tcp(parsed, time);
         } else if (countGiven(startPeriod, interval, timeout, failures) > 0) {
             throw new UsageException("The options of the liveness check need one of " + PROBES + ".");
         } else {
@@ -165,7 +165,7 @@ public final class LivenessOptions {
                     && isComplete(HostAndPort.fromString(authority).withDefaultPort(80))) {
                 return url;
             }
-        } catch (URISyntaxException | IllegalArgumentException e) {
+        } catch (URISyntaxException | IllegalArgumentException _) {
             // The message below shows what is expected.
         }
         throw new UsageException(
@@ -178,7 +178,7 @@ public final class LivenessOptions {
             if (isComplete(address)) {
                 return address;
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // The message below shows what is expected.
         }
         throw new UsageException(

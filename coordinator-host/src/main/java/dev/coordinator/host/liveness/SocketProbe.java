@@ -62,20 +62,16 @@ record SocketProbe(HostAndPort address, Optional<URI> url, Time time) implements
             result.complete(Probe.timedOut(timeout));
             timeIsUp.complete(null);
         });
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        List<InetAddress> hosts = List.of(InetAddress.getAllByName(address.getHost()));
-                        isResolved.set(true);
-                        attempt(connect(hosts, address.getPort(), timeout, timeIsUp), result::complete);
-                    } catch (IOException | GeneralSecurityException e) {
-                        result.complete(Optional.of("failed: " + e.getMessage()));
-                    }
-                    timer.cancel(false);
-                },
-                "coordctl-probe");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("coordctl-probe").start(() -> {
+            try {
+                List<InetAddress> hosts = List.of(InetAddress.getAllByName(address.getHost()));
+                isResolved.set(true);
+                attempt(connect(hosts, address.getPort(), timeout, timeIsUp), result::complete);
+            } catch (IOException | GeneralSecurityException e) {
+                result.complete(Optional.of("failed: " + e.getMessage()));
+            }
+            timer.cancel(false);
+        });
         try {
             Optional<String> failure = result.get();
             if (!isResolved.get()) {
@@ -93,7 +89,7 @@ record SocketProbe(HostAndPort address, Optional<URI> url, Time time) implements
         for (int i = 0; ; i++) {
             boolean isLast = i == hosts.size() - 1;
             Socket socket = new Socket(Proxy.NO_PROXY);
-            CompletableFuture<Void> unused = timeIsUp.thenRun(() -> close(socket));
+            var _ = timeIsUp.thenRun(() -> close(socket));
             try {
                 socket.connect(
                         new InetSocketAddress(hosts.get(i), port),
@@ -168,7 +164,7 @@ record SocketProbe(HostAndPort address, Optional<URI> url, Time time) implements
     private static void close(Socket socket) {
         try {
             socket.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The attempt has its result already.
         }
     }

@@ -86,8 +86,8 @@ public record SurroundingUnit(
             if (units.isEmpty()) {
                 return Optional.empty();
             }
-            String unit = units.get(units.size() - 1);
-            boolean belongsToUser = units.size() > 1 && units.get(0).startsWith("user@");
+            String unit = units.getLast();
+            boolean belongsToUser = units.size() > 1 && units.getFirst().startsWith("user@");
             UnitProperties shown = belongsToUser
                     ? UnitProperties.ofUserUnit(commands, variables.apply("XDG_RUNTIME_DIR"), unit, PROPERTIES)
                     : UnitProperties.of(commands, unit, PROPERTIES);
@@ -109,6 +109,6 @@ public record SurroundingUnit(
                         .filter(name -> name.endsWith(".service"))
                         .toList())
                 .filter(units -> !units.isEmpty())
-                .reduce(List.of(), (earlier, later) -> later);
+                .reduce(List.of(), (_, later) -> later);
     }
 }

@@ -136,9 +136,7 @@ public final class UnitNotifier implements AutoCloseable {
         Duration interval = watchdogLimit
                 .map(limit -> Comparators.min(STATUS_INTERVAL, limit.dividedBy(PINGS_PER_LIMIT)))
                 .orElse(STATUS_INTERVAL);
-        Thread thread = new Thread(() -> keepReporting(role, interval), "coordctl-notify");
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = Thread.ofPlatform().daemon().name("coordctl-notify").start(() -> keepReporting(role, interval));
         reporter = Optional.of(thread);
     }
 

@@ -38,7 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -66,7 +66,8 @@ public final class CheckpointExchange implements Registration {
     private final Consumer<String> reporter;
     private final StateDirectory state;
     private final Time time;
-    private final Thread thread = new Thread(this::follow, "checkpoints");
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("checkpoints").unstarted(this::follow);
     private final List<PendingReply> writes = new ArrayList<>();
 
     private Optional<Checkpoints> published = Optional.empty();
@@ -90,7 +91,6 @@ public final class CheckpointExchange implements Registration {
         CheckpointExchange exchange = new CheckpointExchange(state, membership, reporter, time);
         exchange.changes = MembershipChanges.of(membership).onNews(exchange::update);
         exchange.update();
-        exchange.thread.setDaemon(true);
         exchange.thread.start();
         return exchange;
     }
@@ -233,7 +233,7 @@ public final class CheckpointExchange implements Registration {
     }
 
     private void acceptRequests() throws IOException {
-        List<File> requests = Stream.ofNullable(directory.toFile().listFiles((parent, name) -> name.endsWith(REQUEST)))
+        List<File> requests = Stream.ofNullable(directory.toFile().listFiles((_, name) -> name.endsWith(REQUEST)))
                 .flatMap(Stream::of)
                 .sorted(Comparator.comparingLong(File::lastModified))
                 .toList();
@@ -251,9 +251,9 @@ public final class CheckpointExchange implements Registration {
                 values.put(words.get(i), words.get(i + 1));
             }
             return membership.writeCheckpointsAsync(new Epoch(Long.parseLong(words.get(0))), values);
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return rejected(CheckpointException.Reason.INVALID, "names and values must be UTF-8");
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return rejected(CheckpointException.Reason.NOT_PRIMARY, "COORDINATOR_EPOCH is not an epoch");
         }
     }
@@ -271,12 +271,9 @@ public final class CheckpointExchange implements Registration {
     }
 
     private static String outcome(CompletableFuture<Void> write) {
-        try {
-            write.join();
-            return "";
-        } catch (CompletionException e) {
-            return String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage());
-        }
+        return write.state() == Future.State.SUCCESS
+                ? ""
+                : String.valueOf(write.exceptionNow().getMessage());
     }
 
     /** Replaces a file atomically. */

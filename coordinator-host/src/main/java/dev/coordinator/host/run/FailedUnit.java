@@ -15,6 +15,7 @@ import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.host.linux.InheritedProcessState;
 import dev.coordinator.host.linux.RunRejectedException;
 import dev.coordinator.host.linux.Signals;
+import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.v1.HostProblemKind;
 import java.time.Duration;
@@ -52,7 +53,7 @@ public final class FailedUnit {
 
     /** Returns the exit status, which is the given one unless the unit was stopped or reloaded meanwhile. */
     public int stay(List<String> commandLine, String reason, int status) {
-        Signals.handle(Optional.empty(), name -> signalled.countDown(), context.time());
+        Signals.handle(Optional.empty(), _ -> signalled.countDown(), context.time());
         context.printNotice("coordctl: This unit does no work. It tries again in " + STAY.toSeconds() + " s.");
         try {
             stayInPool(command.failedMember(commandLine), reason);
@@ -62,10 +63,9 @@ public final class FailedUnit {
         return signalled.getCount() == 0 ? Signals.status("TERM") : status;
     }
 
-    @SuppressWarnings("try") // The lock of the directory proves that this replaces no running coordctl.
     private void stayInPool(Member member, String reason) {
-        try (StateDirectory unused =
-                        StateDirectory.open(command.stateRoot(), member.pool(), member.instanceId(), text -> {});
+        // The lock of the directory proves that this replaces no running coordctl.
+        try (StateDirectory _ = StateDirectory.open(command.stateRoot(), member.pool(), member.instanceId(), _ -> {});
                 Coordinator coordinator = context.membershipClientBuilder()
                         .closeTimeout(RunExecution.LEAVE_TIMEOUT)
                         .connect()) {
@@ -81,10 +81,7 @@ public final class FailedUnit {
     /** As on a standby, that needs another primary whose coordctl works. Without one, this work may be all that keeps the application up. */
     private void stopStrayWork(Membership membership) {
         boolean hasOtherPrimary = membership.status().failure().isEmpty()
-                && membership
-                        .primary()
-                        .filter(primary ->
-                                !primary.instanceId().equals(membership.member().instanceId()))
+                && OtherPrimary.of(membership)
                         .filter(primary -> ReportedWork.isGroup(primary.labels()))
                         .isPresent();
         if (hasOtherPrimary) {

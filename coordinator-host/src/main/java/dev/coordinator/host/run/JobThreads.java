@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -48,8 +47,9 @@ final class JobThreads implements AutoCloseable {
             THREAD_KEEP_ALIVE.toSeconds(),
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            task -> new Thread(task, "job"));
-    private final Thread dispatcher = new Thread(this::dispatch, "job-dispatcher");
+            Thread.ofPlatform().name("job").factory());
+    private final Thread dispatcher =
+            Thread.ofPlatform().daemon().name("job-dispatcher").unstarted(this::dispatch);
 
     /** The jobs without a thread, with the time since which they rest. */
     private final Map<Stepper, Long> resting = new HashMap<>();
@@ -64,7 +64,6 @@ final class JobThreads implements AutoCloseable {
 
     JobThreads(Time time) {
         this.time = time;
-        dispatcher.setDaemon(true);
         dispatcher.start();
     }
 
@@ -82,7 +81,7 @@ final class JobThreads implements AutoCloseable {
     }
 
     void wakeAfter(Duration delay, Stepper job) {
-        Future<?> unused = time.schedule(delay, () -> wake(job));
+        var _ = time.schedule(delay, () -> wake(job));
     }
 
     private void dispatch() {

@@ -1,7 +1,6 @@
 package dev.coordinator.host.run;
 
 import com.google.common.collect.Comparators;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,10 +28,8 @@ final class LogWriter {
     /** Small, so that a slow reader shows its progress. */
     private static final int BATCH_CHARACTERS = 1024;
 
-    private static final Executor THREADS = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-            .setNameFormat("log-writer")
-            .setDaemon(true)
-            .build());
+    private static final Executor THREADS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("log-writer").factory());
 
     private final Consumer<List<String>> stream;
     private final Time time;
@@ -109,7 +106,7 @@ final class LogWriter {
         try {
             time.waitOn(this, Comparators.min(longest, STALL_TIME));
             return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -502,12 +502,9 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     private void runOnStandbyHook(ProcessSpec hook) {
-        try {
-            Registration provided = files.provide();
-            try (provided) {
-                awaitOnStandbyHook(GuardedProcess.startOutsideLease(
-                        runConfig.guard().get(), hook, runConfig.hookTimeout(), this::wake, time));
-            }
+        try (Registration _ = files.provide()) {
+            awaitOnStandbyHook(GuardedProcess.startOutsideLease(
+                    runConfig.guard().get(), hook, runConfig.hookTimeout(), this::wake, time));
         } catch (IOException e) {
             notices.hookFailed("on-standby hook can't be run: " + e.getMessage());
         }

@@ -25,9 +25,9 @@ final class ProgramWork implements SupervisedWork {
     private final Optional<UnitRestarts> unit;
     private final Consumer<String> alerts;
 
-    private JobChannel channel = new JobChannel(report -> {});
+    private JobChannel channel = new JobChannel(_ -> {});
 
-    private WorkReporter reporter = change -> {};
+    private WorkReporter reporter = _ -> {};
 
     /** Present for a program with a liveness check: neither {@code install} nor the cluster counts it as running before a pass. */
     private Optional<OwnLabels> labels = Optional.empty();
@@ -43,7 +43,7 @@ final class ProgramWork implements SupervisedWork {
     }
 
     static ProgramWork unwatched() {
-        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), text -> {});
+        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), _ -> {});
     }
 
     @Override

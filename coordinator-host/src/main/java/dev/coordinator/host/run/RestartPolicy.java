@@ -1,5 +1,6 @@
 package dev.coordinator.host.run;
 
+import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -48,7 +49,7 @@ final class RestartPolicy {
             return Optional.empty();
         }
         Duration doubled = first.multipliedBy(1L << Math.min(consecutiveRestarts, 20));
-        Duration ceiling = doubled.compareTo(longest) < 0 ? doubled : longest;
+        Duration ceiling = Comparators.min(doubled, longest);
         consecutiveRestarts++;
         return Optional.of(Duration.ofMillis((long) (ceiling.toMillis() * (0.5 + random.nextDouble() / 2))));
     }

@@ -172,10 +172,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        RunLog opened = log.get();
-        StartChecker checker = startChecker.get();
-        try (opened;
-                checker) {
+        try (RunLog _ = log.get();
+                StartChecker _ = startChecker.get()) {
             return run();
         } finally {
             unit.ifPresent(UnitNotifier::close);
@@ -222,7 +220,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         service = namedService(commands).map(named -> GuardedService.of(named, commands, context));
         HostInfo.requireTools();
         if (service.isEmpty()) {
-            HostInfo.requireProgram(command.get(0), searchPath());
+            HostInfo.requireProgram(command.getFirst(), searchPath());
         }
         lacksWork = false;
     }
@@ -233,19 +231,18 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     /** Rejects the options that a run would reject. It starts nothing, and creates no file. */
     public void validate() {
-        RunLog opened = log.get();
-        try (opened) {
-            Member unusedMember = memberOptions.member(pool, instance);
-            Optional<ManagedService> unusedService = namedService(new SystemCommands(context.time()));
+        try (RunLog _ = log.get()) {
+            var _ = memberOptions.member(pool, instance);
+            var _ = namedService(new SystemCommands(context.time()));
             accept.require(risks());
-            Setup unusedSetup = setup(context.root(), job(), this::budget);
+            var _ = setup(context.root(), job(), this::budget);
         }
     }
 
     private List<Risk> risks() {
         return command.isEmpty()
                 ? List.of()
-                : DelegatedWork.riskOf(command.get(0)).stream().toList();
+                : DelegatedWork.riskOf(command.getFirst()).stream().toList();
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
@@ -255,7 +252,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
             throw new UsageException(
                     named.isEmpty()
                             ? "Missing required parameter: 'COMMAND'. Give the program after --."
-                            : "A service or container needs no command, but '" + command.get(0) + "' was given.");
+                            : "A service or container needs no command, but '" + command.getFirst() + "' was given.");
         }
         if (named.isPresent()
                 && (options.describesProcess()
@@ -457,7 +454,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     private List<StartNeed> startNeeds(List<HangDetector> detectors) {
         List<StartNeed> needs = new ArrayList<>();
         if (!command.isEmpty()) {
-            needs.add(new ProgramNeed(command.get(0), searchPath(), FileAccess.OWN));
+            needs.add(new ProgramNeed(command.getFirst(), searchPath(), FileAccess.OWN));
         }
         detectors.forEach(detector -> needs.addAll(detector.needs()));
         return needs;
@@ -480,10 +477,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private static void readInBackground(Runnable reading) {
-        Thread thread = new Thread(reading, "coordctl-settings");
-        thread.setDaemon(true);
         try {
-            thread.start();
+            Thread.ofPlatform().daemon().name("coordctl-settings").start(reading);
         } catch (OutOfMemoryError lacksThreads) {
             // The work continues with a provisional time to stop.
         }

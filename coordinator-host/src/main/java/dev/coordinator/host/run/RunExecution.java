@@ -23,6 +23,7 @@ import dev.coordinator.host.linux.Signals;
 import dev.coordinator.host.liveness.HealthChecker;
 import dev.coordinator.host.notify.UnitNotifier;
 import dev.coordinator.host.notify.UnitStatusText;
+import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.host.startcheck.StartReadiness;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.time.Time;
@@ -107,8 +108,7 @@ final class RunExecution {
             StandbyMonitor standby = new StandbyMonitor(membership, incarnation, true);
             Runnable showRole = () -> unit.ifPresent(UnitNotifier::refresh);
             showRole.run();
-            Registration roles = MembershipChanges.of(membership).onNews(showRole);
-            try (roles) {
+            try (Registration _ = MembershipChanges.of(membership).onNews(showRole)) {
                 int status = supervise(supervisor, membership, standby);
                 unit.ifPresent(UnitNotifier::stopping);
                 return status;
@@ -143,7 +143,7 @@ final class RunExecution {
             this.supervisor = supervisor;
             this.membership = membership;
             this.monitor = new StandbyMonitor(membership, incarnation, false);
-            this.changes = membership.onPrimaryChange(primary -> supervisor.wake());
+            this.changes = membership.onPrimaryChange(_ -> supervisor.wake());
             this.reports = supervisor.reportTo(membership);
         }
 
@@ -227,8 +227,7 @@ final class RunExecution {
                 .filter(HealthChecker::isRequired)
                 .ifPresent(each -> each.startReporting(membership, supervisor::isInPlannedStop));
         Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
-        Registration changes = supervisor.restBetweenEvents(membership, monitor::isCalm);
-        try (changes) {
+        try (Registration _ = supervisor.restBetweenEvents(membership, monitor::isCalm)) {
             return supervisor.supervise(membership, monitor, programFiles(membership));
         } finally {
             file.ifPresent(TokenFileWriter::close);
@@ -305,8 +304,7 @@ final class RunExecution {
         }
 
         private void reportOtherPrimary() {
-            Optional<KnownPrimary> primary =
-                    membership.primary().filter(known -> !known.instanceId().equals(member.instanceId()));
+            Optional<KnownPrimary> primary = OtherPrimary.of(membership);
             if (primary.isPresent()
                     && !primary.map(KnownPrimary::epoch).equals(reportedPrimary.map(KnownPrimary::epoch))) {
                 reportedPrimary = primary;

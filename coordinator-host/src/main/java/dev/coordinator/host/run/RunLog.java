@@ -49,9 +49,7 @@ public final class RunLog implements AutoCloseable {
 
     /** Explains that no node has responded yet. It doesn't wait for the log. */
     public static void printNoResponseHint(CommandContext context) {
-        Thread writer = new Thread(() -> MemberOptions.printNoResponseHint(context), "log-hint");
-        writer.setDaemon(true);
-        writer.start();
+        Thread.ofPlatform().daemon().name("log-hint").start(() -> MemberOptions.printNoResponseHint(context));
     }
 
     /** Writes the remaining lines, if the log is being read. */
@@ -79,7 +77,7 @@ public final class RunLog implements AutoCloseable {
                     && Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
                             .toString()
                             .equals("socket:[" + stream.substring(stream.indexOf(':') + 1) + "]");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

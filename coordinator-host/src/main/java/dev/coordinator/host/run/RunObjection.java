@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 @FunctionalInterface
 public interface RunObjection {
 
-    RunObjection NONE = (job, lateness) -> CompletableFuture.completedFuture(Optional.empty());
+    RunObjection NONE = (_, _) -> CompletableFuture.completedFuture(Optional.empty());
 
     /**
      * Returns at once. The future is empty if the run may start. It completes soon, and never fails.

@@ -126,7 +126,7 @@ final class ScheduleOptions {
     private ZoneId zone(Supplier<ZoneId> hostZone) {
         try {
             return zone == null ? hostZone.get() : ZoneId.of(zone);
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw new UsageException("--time-zone '" + zone + "' is unknown. Use a name such as Europe/Berlin or UTC.");
         }
     }

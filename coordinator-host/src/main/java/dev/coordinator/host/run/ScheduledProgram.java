@@ -9,6 +9,7 @@ import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.client.internal.job.JobRunner.Mishap;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.guard.ProcessSpec;
+import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.JobIncidentKind;
@@ -167,20 +168,12 @@ final class ScheduledProgram {
 
     /** Whether the job was removed, and its record is deleted or in the care of another host. It stays true. */
     boolean mayLeave(Membership membership) {
-        hasLeft = hasLeft || (wanted.isEmpty() && hasOtherPrimary(membership));
+        hasLeft = hasLeft || (wanted.isEmpty() && OtherPrimary.of(membership).isPresent());
         return hasLeft;
     }
 
     boolean hasLeft() {
         return hasLeft;
-    }
-
-    private static boolean hasOtherPrimary(Membership membership) {
-        return membership
-                .primary()
-                .filter(primary ->
-                        !primary.instanceId().equals(membership.member().instanceId()))
-                .isPresent();
     }
 
     /**
@@ -426,7 +419,7 @@ final class ScheduledProgram {
         if (!status.nextInLine().isEmpty()) {
             hasLeft = true;
             reporter.accept("The job is no longer in the file, but "
-                    + SanitizedText.of(status.nextInLine().get(0)) + " still has it, and takes over its record.");
+                    + SanitizedText.of(status.nextInLine().getFirst()) + " still has it, and takes over its record.");
         } else if (!isPoolPaused(membership)) {
             settle(runner.remove(membership, epoch), term);
             hasLeft = !hasRecord(membership, epoch);

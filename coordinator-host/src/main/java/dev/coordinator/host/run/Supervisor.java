@@ -173,8 +173,7 @@ final class Supervisor implements PrimaryListener {
      * @return the exit status
      */
     synchronized int supervise(Membership membership, Runnable onIdle, ProgramFiles files) {
-        Registration reports = reportTo(membership);
-        try (reports) {
+        try (Registration _ = reportTo(membership)) {
             OptionalInt status = advance(membership, onIdle, files);
             while (status.isEmpty()) {
                 pause(timeToRest());
@@ -379,7 +378,7 @@ final class Supervisor implements PrimaryListener {
         daemonReport.ifPresent(DaemonReport::refresh);
         try {
             time.waitOn(this, longest);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             signals.end();
         }
     }

@@ -210,7 +210,7 @@ final class TermProcesses {
         try (WallClockAlarm alarm = new WallClockAlarm(term::wake, time)) {
             while (process.isAlive()) {
                 Duration left = remaining.get();
-                if (mayContinue(process, left.isZero() || left.isNegative())) {
+                if (mayContinue(process, !left.isPositive())) {
                     forwardSignals(process);
                     Duration untilStop = process.guardedTime();
                     alarm.ringIn(untilStop);
@@ -336,7 +336,7 @@ final class TermProcesses {
      */
     void killBackground() {
         while (!background.isEmpty()) {
-            kill(background.remove(0).process());
+            kill(background.removeFirst().process());
         }
         updateFiles();
     }

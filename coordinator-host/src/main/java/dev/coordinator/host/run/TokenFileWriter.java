@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,11 +41,8 @@ final class TokenFileWriter implements AutoCloseable {
         this.file = file;
         this.latest = latest;
         this.reporter = reporter;
-        this.timer = time.newScheduler(task -> {
-            Thread thread = new Thread(task, "token-file");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.timer = time.newScheduler(
+                Thread.ofPlatform().daemon().name("token-file").factory());
     }
 
     /**
@@ -92,7 +88,7 @@ final class TokenFileWriter implements AutoCloseable {
             }
             if (!isRetryDue) {
                 isRetryDue = true;
-                Future<?> unused = timer.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = timer.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

@@ -74,7 +74,7 @@ final class UnitRestarts {
     private static void write(Path file, int number) {
         try {
             Files.writeString(file, Integer.toString(number));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The unit then restarts without a pause.
         }
     }

@@ -20,7 +20,8 @@ final class WallClockAlarm implements AutoCloseable {
 
     private final Runnable action;
     private final Time time;
-    private final Thread thread = new Thread(this::ringWhenDue, "resume-alarm");
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("resume-alarm").unstarted(this::ringWhenDue);
     private volatile long ringAtMillis = NEVER;
     private volatile long rungFor = NEVER;
     private volatile boolean closed;
@@ -29,7 +30,6 @@ final class WallClockAlarm implements AutoCloseable {
     WallClockAlarm(Runnable action, Time time) {
         this.action = action;
         this.time = time;
-        thread.setDaemon(true);
         thread.start();
     }
 

@@ -70,7 +70,7 @@ public record CgroupTree(Path mount, Path top) {
 
     /** The containers that Docker runs without {@code --cgroup-parent}, unless it has another default. */
     public Set<String> scopesOfDocker() {
-        String[] names = ofSlice("system.slice").toFile().list((folder, name) -> name.startsWith("docker-"));
+        String[] names = ofSlice("system.slice").toFile().list((_, name) -> name.startsWith("docker-"));
         return names == null ? Set.of() : Set.copyOf(List.of(names));
     }
 

@@ -84,7 +84,7 @@ public enum ContainerEngine {
     /** Whether it has this "image", "network" or "volume". */
     public boolean has(String kind, String name, HostCommands commands) throws IOException {
         try {
-            commands.run(HostCommands.QUICK, command(kind, "inspect", "--", name));
+            commands.run(command(kind, "inspect", "--", name));
             return true;
         } catch (HostCommands.CommandFailedException failure) {
             requireMissing(failure);
@@ -105,7 +105,7 @@ public enum ContainerEngine {
                 .toList();
         return names.isEmpty()
                 ? List.of()
-                : EngineData.ofJson(commands.run(HostCommands.QUICK, command)).items();
+                : EngineData.ofJson(commands.run(command)).items();
     }
 
     /** The risk of a container or service that can use the socket of Docker or Podman. */
@@ -164,7 +164,7 @@ public enum ContainerEngine {
                         "--filter=container=" + id,
                         "--filter=event=died");
         };
-        List<Integer> all = commands.run(HostCommands.QUICK, events)
+        List<Integer> all = commands.run(events)
                 .lines()
                 .flatMap(line -> Stream.ofNullable(Ints.tryParse(line)))
                 .toList();
@@ -185,7 +185,7 @@ public enum ContainerEngine {
                 "--filter=event=die",
                 "--filter=event=kill",
                 "--filter=event=stop");
-        return commands.run(HostCommands.QUICK, events)
+        return commands.run(events)
                 .lines()
                 .filter(event -> !RELOADS.contains(event))
                 .toList();
@@ -214,9 +214,7 @@ public enum ContainerEngine {
     /** Returns the major version of Docker, or 0 if it names none. */
     public static int requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
         List<String> facts = Splitter.on(CharMatcher.anyOf("|."))
-                .splitToList(commands.run(
-                                HostCommands.QUICK,
-                                DOCKER.command("info", "--format", "{{.CgroupDriver}}|{{.ServerVersion}}"))
+                .splitToList(commands.run(DOCKER.command("info", "--format", "{{.CgroupDriver}}|{{.ServerVersion}}"))
                         .strip());
         String driver = facts.get(0);
         if (!driver.equals("systemd")) {

@@ -131,7 +131,7 @@ public final class EngineContainer implements GroupMember {
         if (!latest.equals(images)) {
             try {
                 contents = engine.inspect("image", List.of(id), commands).stream()
-                        .collect(Collectors.toMap(image -> name, ContainerEngine::contentId));
+                        .collect(Collectors.toMap(_ -> name, ContainerEngine::contentId));
             } catch (HostCommands.CommandFailedException removed) {
                 contents = Map.of();
             }
@@ -148,7 +148,7 @@ public final class EngineContainer implements GroupMember {
     public void lookOutsideGate() throws IOException {
         ungatedProcess = isOutsideSlice && !engine().isStopped(commands)
                 ? Optional.of(
-                        root.resolve("proc/" + show(engine(), "{{.State.Pid}}").get(0)))
+                        root.resolve("proc/" + show(engine(), "{{.State.Pid}}").getFirst()))
                 : Optional.empty();
     }
 
@@ -161,9 +161,9 @@ public final class EngineContainer implements GroupMember {
     public boolean stopUninspected() throws IOException {
         boolean runs = !engine().isStopped(commands)
                 && List.of("running", "restarting")
-                        .contains(show(engine(), "{{.State.Status}}").get(0));
+                        .contains(show(engine(), "{{.State.Status}}").getFirst());
         if (runs) {
-            commands.run(HostCommands.QUICK, engine().command("stop", name));
+            commands.run(engine().command("stop", name));
         }
         return runs;
     }
@@ -189,7 +189,7 @@ public final class EngineContainer implements GroupMember {
         // Podman comes first, because its command may also be installed under the name docker.
         for (ContainerEngine engine : List.of(ContainerEngine.PODMAN, ContainerEngine.DOCKER)) {
             try {
-                String id = show(engine, "{{.Id}}").get(0);
+                String id = show(engine, "{{.Id}}").getFirst();
                 if (!ids.contains(id)) {
                     ids.add(id);
                     owners.add(engine);
@@ -207,7 +207,7 @@ public final class EngineContainer implements GroupMember {
             throw new UnsafeServiceException(
                     "Docker and Podman both have a container " + name, "Choose one with --engine");
         }
-        return owners.get(0);
+        return owners.getFirst();
     }
 
     /** Otherwise the engine creates the cgroup itself, and never asks systemd for the slice. */
@@ -226,9 +226,8 @@ public final class EngineContainer implements GroupMember {
     }
 
     private List<String> show(ContainerEngine engine, String... templates) throws IOException {
-        String shown = commands.run(
-                HostCommands.QUICK,
-                engine.command("container", "inspect", "--format", String.join("|", templates), name));
+        String shown =
+                commands.run(engine.command("container", "inspect", "--format", String.join("|", templates), name));
         List<String> values = Splitter.on('|').splitToList(shown.strip());
         if (values.size() != templates.length) {
             throw new IOException(engine.program() + " describes " + name + " in an unknown way");
@@ -312,7 +311,7 @@ public final class EngineContainer implements GroupMember {
             return Optional.of(ContainerEngine.STOPPED);
         }
         String networks = show(engine(), "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}")
-                .get(0);
+                .getFirst();
         for (String network : Splitter.on(' ').omitEmptyStrings().split(networks)) {
             if (!engine().has("network", network, commands)) {
                 return Optional.of(subject() + " lacks its network " + network + ". Create both again");
@@ -349,7 +348,7 @@ public final class EngineContainer implements GroupMember {
             return List.of();
         }
         String filter = "--filter=label=com.docker.compose.project=" + composeLabel(own, "project");
-        List<String> ids = commands.run(HostCommands.QUICK, engine().command("ps", "--all", "--quiet", filter))
+        List<String> ids = commands.run(engine().command("ps", "--all", "--quiet", filter))
                 .lines()
                 .toList();
         return engine().inspect("container", ids, commands).stream()

@@ -157,7 +157,7 @@ public final class FloatingAddress implements GroupMember {
                                     .collect(Collectors.joining(", ")),
                     remedy);
         }
-        HostAddress network = matching.get(0);
+        HostAddress network = matching.getFirst();
         if (hasOtherPrefixThan(matching)) {
             throw new UnsafeServiceException(otherPrefixText(network), "Use " + subject() + "/" + network.prefix());
         }
@@ -206,7 +206,7 @@ public final class FloatingAddress implements GroupMember {
         if (networks.isEmpty() || !hasOtherPrefixThan(networks)) {
             return List.of();
         }
-        return List.of(otherPrefixText(networks.get(0)) + ". The prefix of the host applies.");
+        return List.of(otherPrefixText(networks.getFirst()) + ". The prefix of the host applies.");
     }
 
     /** Call it after an inspection. */

@@ -26,8 +26,13 @@ public interface HostCommands {
      */
     String run(Duration limit, List<String> command) throws IOException;
 
+    /** The same with the limit {@link #QUICK}. */
+    default String run(List<String> command) throws IOException {
+        return run(QUICK, command);
+    }
+
     default String run(String... command) throws IOException {
-        return run(QUICK, List.of(command));
+        return run(List.of(command));
     }
 
     /** Failure that a program has reported itself. Its message has only our own words, so it may leave the host. */

@@ -4,7 +4,6 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Comparators;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Doubles;
-import com.google.common.primitives.Longs;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.host.service.PartRuns.EndedRun;
 import java.io.IOException;
@@ -156,7 +155,7 @@ public final class InvocationLog implements InvocationSource {
     /** A line that is written while a long file is emptied is lost. */
     private List<String> newLines() throws IOException {
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            byte[] bytes = new byte[(int) Longs.constrainToRange(open.length() - position, 0, MAX_BYTES)];
+            byte[] bytes = new byte[Math.clamp(open.length() - position, 0, MAX_BYTES)];
             open.seek(position);
             open.readFully(bytes);
             String text = new String(bytes, StandardCharsets.ISO_8859_1);

@@ -22,14 +22,12 @@ public record ListedContainer(String name, String slice, String folder, String p
 
     public static List<ListedContainer> of(ContainerEngine engine, HostCommands commands) throws IOException {
         List<ListedContainer> found = new ArrayList<>();
-        for (String id : commands.run(HostCommands.QUICK, engine.command("ps", "--all", "--quiet"))
-                .lines()
-                .toList()) {
+        for (String id :
+                commands.run(engine.command("ps", "--all", "--quiet")).lines().toList()) {
             try {
                 List<String> fields = Splitter.on('\t')
                         .trimResults()
-                        .splitToList(commands.run(
-                                HostCommands.QUICK, engine.command("container", "inspect", "--format", FORMAT, id)));
+                        .splitToList(commands.run(engine.command("container", "inspect", "--format", FORMAT, id)));
                 found.add(new ListedContainer(
                         fields.get(0).replaceFirst("^/", ""),
                         fields.get(1),

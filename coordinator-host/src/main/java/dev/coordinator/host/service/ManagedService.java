@@ -2,7 +2,6 @@ package dev.coordinator.host.service;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Lists;
 import dev.coordinator.command.Risk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +56,7 @@ public final class ManagedService {
 
     /** For people: "mosquitto.service", or "the group (192.0.2.10, nginx.service)". */
     public String subject() {
-        return members.size() == 1 ? members.get(0).subject() : "the group (" + String.join(", ", subjects()) + ")";
+        return members.size() == 1 ? members.getFirst().subject() : "the group (" + String.join(", ", subjects()) + ")";
     }
 
     /** Short name for the default of the pool. It stays the same when an address or a later member is added. */
@@ -65,7 +64,7 @@ public final class ManagedService {
         return members.stream()
                 .filter(member -> !(member instanceof FloatingAddress))
                 .findFirst()
-                .orElse(members.get(0))
+                .orElse(members.getFirst())
                 .name();
     }
 
@@ -91,7 +90,7 @@ public final class ManagedService {
     }
 
     private boolean isOneService() {
-        return members.size() == 1 && members.get(0) instanceof SystemdUnit unit && unit.isService();
+        return members.size() == 1 && members.getFirst() instanceof SystemdUnit unit && unit.isService();
     }
 
     /** The options of {@code coordctl run} that name it. */
@@ -132,7 +131,7 @@ public final class ManagedService {
      */
     public List<String> stopUninspected() {
         List<String> results = new ArrayList<>();
-        for (GroupMember member : Lists.reverse(members)) {
+        for (GroupMember member : members.reversed()) {
             try {
                 if (member.stopUninspected()) {
                     results.add("Stopped " + member.subject() + ", which has run without a lease.");

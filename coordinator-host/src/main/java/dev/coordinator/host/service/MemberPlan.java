@@ -54,6 +54,6 @@ public record MemberPlan(
 
     /** The kernel's list of its processes, if it is a single unit whose own cgroup has any. */
     public Optional<String> processIds() {
-        return units.size() == 1 ? units.get(0).cgroup().flatMap(CgroupTree::processIds) : Optional.empty();
+        return units.size() == 1 ? units.getFirst().cgroup().flatMap(CgroupTree::processIds) : Optional.empty();
     }
 }

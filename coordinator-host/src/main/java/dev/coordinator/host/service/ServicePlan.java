@@ -1,6 +1,5 @@
 package dev.coordinator.host.service;
 
-import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +28,7 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
 
     /** systemctl queues one stop after the other. A unit waits for a later one only if that stop is already queued. */
     public List<String> unitsToStop() {
-        return Lists.reverse(units().stream().map(GatedUnit::name).toList());
+        return units().reversed().stream().map(GatedUnit::name).toList();
     }
 
     /**

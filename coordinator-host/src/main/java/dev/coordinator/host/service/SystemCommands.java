@@ -39,7 +39,7 @@ public record SystemCommands(Time time) implements HostCommands {
 
     @Override
     public String run(Duration limit, List<String> command) throws IOException {
-        String program = command.get(0);
+        String program = command.getFirst();
         List<String> words = new ArrayList<>(command);
         words.set(0, find(program).orElseThrow(() -> new IOException(program + " is not installed")));
         ProcessBuilder builder = new ProcessBuilder(words);

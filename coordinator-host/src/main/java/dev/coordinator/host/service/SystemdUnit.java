@@ -106,7 +106,7 @@ final class SystemdUnit implements GroupMember {
         List<String> triggered = loaded.words("Triggers");
         if (loaded.is("Accept", "yes")
                 || triggered.size() != 1
-                || !triggered.get(0).endsWith(SUFFIX)) {
+                || !triggered.getFirst().endsWith(SUFFIX)) {
             throw new UnsafeServiceException(
                     unit + " doesn't start exactly one service, so its work has no fixed cgroup",
                     "A socket needs Accept=no, and a timer needs a service in Unit=");
@@ -115,7 +115,7 @@ final class SystemdUnit implements GroupMember {
         if (group.subjects().containsAll(triggered)) {
             return new MemberPlan(this, List.of(trigger), Duration.ZERO);
         }
-        SystemdUnit service = new SystemdUnit(triggered.get(0), commands);
+        SystemdUnit service = new SystemdUnit(triggered.getFirst(), commands);
         UnitProperties ofService = service.load();
         followRunsOf(ofService, group);
         return plan(List.of(trigger, service.inspectService(ofService, cgroups, true)), List.of(), ofService);
@@ -318,7 +318,7 @@ final class SystemdUnit implements GroupMember {
 
     @Override
     public List<String> killedAtOwnLimit(MemberPlan plan, Duration stopTime) throws IOException {
-        String service = plan.units().get(plan.units().size() - 1).name();
+        String service = plan.units().getLast().name();
         if (!service.endsWith(SUFFIX) || stopTime.compareTo(SHORTEST_STOP_LIMIT) < 0) {
             return List.of();
         }

@@ -50,9 +50,9 @@ public record FileAccess(Optional<String> otherUid) {
             return mayExecute(path, otherUid.get())
                     ? Optional.empty()
                     : Optional.of(forbidden + " by the user with id " + otherUid.get());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.of(MISSING);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             // A file server may deny root what it permits to the user.
             return otherUid.isEmpty() ? Optional.of("is in a directory that can't be entered") : Optional.empty();
         } catch (IOException e) {

@@ -3,8 +3,8 @@ package dev.coordinator.host.startcheck;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,7 +23,7 @@ final class NeedInspector implements AutoCloseable {
     static final int MAX_HANGING = 4;
 
     private final Time time;
-    private final Map<StartNeed, Future<?>> hanging = new LinkedHashMap<>();
+    private final SequencedMap<StartNeed, Future<?>> hanging = new LinkedHashMap<>();
     private ExecutorService worker = newWorker();
 
     NeedInspector(Time time) {
@@ -37,7 +37,7 @@ final class NeedInspector implements AutoCloseable {
             return hangs(need);
         }
         if (hanging.size() >= MAX_HANGING) {
-            return hangs(hanging.keySet().iterator().next());
+            return hangs(hanging.sequencedKeySet().getFirst());
         }
         try {
             return inspect(need, trustsLook);
@@ -52,7 +52,7 @@ final class NeedInspector implements AutoCloseable {
                 worker.submit(() -> trustsLook && need.looksMet() ? Optional.empty() : need.obstacle());
         try {
             return time.get(result, TIMEOUT);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             hanging.put(need, result);
             worker.shutdown();
             worker = newWorker();
@@ -65,11 +65,8 @@ final class NeedInspector implements AutoCloseable {
     }
 
     private static ExecutorService newWorker() {
-        return Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "start-inspection");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name("start-inspection").factory());
     }
 
     @Override

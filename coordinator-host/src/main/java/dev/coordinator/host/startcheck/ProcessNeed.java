@@ -28,7 +28,7 @@ public record ProcessNeed(Supplier<ProgramGuard> guard) implements StartNeed {
             return status == 0 ? Optional.empty() : Optional.of("the check of the guard has exited with " + status);
         } catch (IOException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
             return Optional.of("coordctl can't start a process: " + e.getMessage());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }
@@ -38,11 +38,10 @@ public record ProcessNeed(Supplier<ProgramGuard> guard) implements StartNeed {
     @Override
     public boolean looksMet() {
         try {
-            Thread probe = new Thread(() -> {}, "start-probe");
-            probe.start();
-            return Files.isExecutable(Path.of(guard.get().checkCommand().get(0)))
+            Thread.ofPlatform().name("start-probe").start(() -> {});
+            return Files.isExecutable(Path.of(guard.get().checkCommand().getFirst()))
                     && !Files.readAllLines(OVERCOMMIT_MODE).contains("2");
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException | OutOfMemoryError _) {
             return false;
         }
     }

@@ -46,7 +46,8 @@ public final class StartChecker implements AutoCloseable {
     }
 
     private final Time time;
-    private final Thread thread = new Thread(this::checkUntilClosed, "start-check");
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("start-check").unstarted(this::checkUntilClosed);
     private final Set<CheckedProgram> programs = ConcurrentHashMap.newKeySet();
 
     private final Semaphore restEnd = new Semaphore(0);
@@ -64,7 +65,6 @@ public final class StartChecker implements AutoCloseable {
         this.time = time;
         this.inspector = new NeedInspector(time);
         this.costlyCheckedNanos = time.nanoTime();
-        thread.setDaemon(true);
     }
 
     /** Checks the program in each round, until the registration is closed. */
@@ -95,8 +95,7 @@ public final class StartChecker implements AutoCloseable {
                 checkAll();
                 time.sleep(PAUSE.plus(PAUSE_PER_NEED.multipliedBy(results.size())));
                 if (hasOnlyCostlyWork()) {
-                    boolean unused =
-                            time.await(COSTLY_INTERVAL.minus(time.since(costlyCheckedNanos)), restEnd::tryAcquire);
+                    var _ = time.await(COSTLY_INTERVAL.minus(time.since(costlyCheckedNanos)), restEnd::tryAcquire);
                 }
             }
         } catch (InterruptedException closed) {

@@ -1,6 +1,7 @@
 package dev.coordinator.host.startcheck;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.Comparators;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.ElectionVeto;
@@ -44,8 +45,8 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
     private final Time time;
 
     private List<StartNeed> needs;
-    private JobChannel channel = new JobChannel(report -> {});
-    private ElectionVeto veto = reason -> {};
+    private JobChannel channel = new JobChannel(_ -> {});
+    private ElectionVeto veto = _ -> {};
     private BooleanSupplier hasOtherPrimary = () -> false;
     private Optional<String> doubt = Optional.empty();
     private List<String> doubtsOfGroup = List.of();
@@ -75,15 +76,11 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         reportTo(
                 JobChannel.of(membership),
                 ElectionVeto.of(membership),
-                () -> membership
-                        .primary()
-                        .filter(primary ->
-                                !primary.instanceId().equals(membership.member().instanceId()))
-                        .isPresent());
+                () -> OtherPrimary.of(membership).isPresent());
         Registration checks = checker.watch(this);
         return () -> {
             checks.close();
-            reportTo(new JobChannel(report -> {}), reason -> {}, () -> false);
+            reportTo(new JobChannel(_ -> {}), _ -> {}, () -> false);
         };
     }
 
@@ -219,8 +216,8 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
     }
 
     private Duration retryDelay() {
-        Duration doubled = FIRST_RETRY_DELAY.multipliedBy(1L << Math.min(Math.max(0, failedTerms - 1), 20));
-        return doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
+        Duration doubled = FIRST_RETRY_DELAY.multipliedBy(1L << Math.clamp(failedTerms - 1, 0, 20));
+        return Comparators.min(doubled, MAX_RETRY_DELAY);
     }
 
     private void withdrawFailure() {

@@ -54,9 +54,7 @@ record IncarnationRecord(String pool, String instance, List<Long> incarnations, 
      * other boots, so of its records only the writer's own counts.
      */
     List<Long> provenByLock() {
-        return programLock.isEmpty() && incarnations.size() > 1
-                ? List.of(incarnations.get(incarnations.size() - 1))
-                : incarnations;
+        return programLock.isEmpty() && incarnations.size() > 1 ? List.of(incarnations.getLast()) : incarnations;
     }
 
     /** Formats the record with a checksum, by which {@link #parse} detects any change. */

@@ -246,7 +246,7 @@ public record ProcessGroupRecord(
     private static String currentBoot() {
         try {
             return Files.readString(PROC.resolve("sys/kernel/random/boot_id")).strip();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return UNKNOWN;
         }
     }
@@ -254,7 +254,7 @@ public record ProcessGroupRecord(
     private static String currentNamespace() {
         try {
             return Files.readSymbolicLink(PROC.resolve("self/ns/pid")).toString();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return UNKNOWN;
         }
     }

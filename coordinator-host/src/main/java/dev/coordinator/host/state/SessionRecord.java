@@ -37,7 +37,7 @@ public final class SessionRecord {
             content.write(bytes);
             content.setLength((long) ProcessGroupRecord.BYTES + bytes.length);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -150,7 +150,7 @@ public final class StateDirectory implements AutoCloseable {
 
     private static void requireLockable(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            FileLock unused = channel.tryLock(0, Long.MAX_VALUE, true); // It throws if the file system has no locks.
+            var _ = channel.tryLock(0, Long.MAX_VALUE, true); // It throws if the file system has no locks.
         }
     }
 
@@ -185,7 +185,7 @@ public final class StateDirectory implements AutoCloseable {
             if (size == 0 || size > MAX_RECORD_BYTES) {
                 return false;
             }
-            Optional<ProcessGroupRecord> unused = ProcessGroupRecord.read(programLock);
+            var _ = ProcessGroupRecord.read(programLock);
             return true;
         } catch (IOException missingOrDamaged) {
             return false;
@@ -292,7 +292,7 @@ public final class StateDirectory implements AutoCloseable {
         for (Path file : List.of(state, programLock, sibling(".lock"))) {
             Files.deleteIfExists(file);
         }
-        boolean unused = directory().toFile().delete(); // It stays if another instance has files there.
+        var _ = directory().toFile().delete(); // It stays if another instance has files there.
     }
 
     /** Returns the pools of which this instance has recorded an incarnation below the root. */
@@ -386,7 +386,7 @@ public final class StateDirectory implements AutoCloseable {
                     "An earlier program of " + instance + " of " + pool + " is still alive on this host: "
                             + (living.isEmpty()
                                     ? "it has " + programLock + " open in another container"
-                                    : "process " + living.get(0))
+                                    : "process " + living.getFirst())
                             + ". Stop it first: two must not run at once.");
         }
     }
@@ -438,7 +438,7 @@ public final class StateDirectory implements AutoCloseable {
             reporter.accept("Can't write " + state + " (" + e
                     + "). After a crash, the next process may have to wait for the old lease.");
             if (numbers.isEmpty()) { // The old record must not count later. Removing it needs no room on the disk.
-                boolean unused = state.toFile().delete();
+                var _ = state.toFile().delete();
             }
         }
     }
@@ -464,7 +464,7 @@ public final class StateDirectory implements AutoCloseable {
                 .start();
         try {
             return time.await(LOCK_CHECK_TIMEOUT, flock::waitFor) && flock.exitValue() == 0;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         } finally {
@@ -478,7 +478,7 @@ public final class StateDirectory implements AutoCloseable {
         Optional<FileLock> lock;
         try {
             lock = Optional.ofNullable(channel.tryLock());
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             lock = Optional.empty();
         }
         if (lock.isEmpty()) {

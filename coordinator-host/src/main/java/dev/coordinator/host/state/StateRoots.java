@@ -108,7 +108,7 @@ public record StateRoots(List<Path> temporaryDirectories, Predicate<Path> allows
         Matcher name = SUBSTITUTE.matcher(String.valueOf(root.getFileName()));
         for (Path shared : temporaryDirectories) {
             if (shared.equals(root.getParent()) && name.matches()) {
-                Path unused = privateRootIn(shared, name.group(1));
+                var _ = privateRootIn(shared, name.group(1));
             }
         }
     }

@@ -220,7 +220,7 @@ final class HostFilesTest {
     private Membership membership(Member member) {
         Supplier<Optional<KnownPrimary>> primary = () -> Optional.of(
                 new KnownPrimary("a", new Epoch(1), Instant.EPOCH, "", Map.of(JobLabels.FILE, fileOfDecider), true));
-        return Reflection.newProxy(Membership.class, (proxy, method, arguments) -> switch (method.getName()) {
+        return Reflection.newProxy(Membership.class, (_, method, _) -> switch (method.getName()) {
             case "member" -> member;
             case "primary" -> primary.get();
             case "status" ->
@@ -255,7 +255,7 @@ final class HostFilesTest {
         }
 
         private FakeCluster put(String pool, Instance.Builder instance) {
-            pools.computeIfAbsent(pool, name -> new HashMap<>()).put(instance.getInstanceId(), instance.build());
+            pools.computeIfAbsent(pool, _ -> new HashMap<>()).put(instance.getInstanceId(), instance.build());
             return this;
         }
 
@@ -275,7 +275,7 @@ final class HostFilesTest {
 
         @Override
         public Map<String, String> jobFilesBelow(String prefix) {
-            return Maps.asMap(jobPoolsBelow(prefix), pool -> "/srv/a/crontab");
+            return Maps.asMap(jobPoolsBelow(prefix), _ -> "/srv/a/crontab");
         }
 
         @Override

@@ -179,7 +179,7 @@ final class UnitStateTest {
 
         host.populate("system.slice/" + UNIT);
 
-        assertThat(plan.runningJob()).isEqualTo(Optional.of(UNIT).filter(any -> isJob));
+        assertThat(plan.runningJob()).isEqualTo(Optional.of(UNIT).filter(_ -> isJob));
     }
 
     @ParameterizedTest
