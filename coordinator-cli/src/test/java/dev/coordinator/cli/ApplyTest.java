@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
@@ -195,12 +194,5 @@ class ApplyTest {
                 .isZero();
 
         assertThat(written()).isEmpty();
-    }
-
-    @Test
-    void anOlderNodeIsNotExported() {
-        pools.pool("orders").clearOwnSettings();
-
-        golden.check(ExitStatus.PRECONDITION.code(), cli.run("export"));
     }
 }

@@ -265,10 +265,36 @@ class ClusterTest extends ThreeNodeTestCase {
 
     @Test
     void holdUpgradeBeforeTheFirstUpgradedNodeSaysWhenToRunIt() {
-        answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER).setNewestRulesVersion(9));
-        answer(two, status("n2", NodeRole.NODE_ROLE_LEADER).setNewestRulesVersion(9));
+        answer(
+                one,
+                status("n1", NodeRole.NODE_ROLE_FOLLOWER).setRulesVersion(10).setNewestRulesVersion(10));
+        answer(two, status("n2", NodeRole.NODE_ROLE_LEADER).setRulesVersion(10).setNewestRulesVersion(10));
 
         golden.check(5, cli.run("cluster", "hold-upgrade"));
+    }
+
+    @Test
+    void theOldestSupportedReleaseCanShowHoldAndFinalizeItsOwnUpgrade() {
+        answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER).setRulesVersion(9).setNewestRulesVersion(10));
+        answer(
+                two,
+                status("n2", NodeRole.NODE_ROLE_LEADER)
+                        .setRulesVersion(9)
+                        .setNewestRulesVersion(10)
+                        .setUpgrade(PendingUpgrade.newBuilder().setText("the upgrade is held")));
+        two.answers(
+                ClusterUpgradeServiceGrpc.getHoldUpgradeMethod(),
+                _ -> HoldUpgradeResponse.newBuilder().setRulesVersion(9).build());
+        two.answers(
+                ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
+                _ -> FinalizeUpgradeResponse.newBuilder()
+                        .setPreviousRulesVersion(9)
+                        .setRulesVersion(10)
+                        .build());
+
+        assertThat(cli.run("status").out()).contains("Note: the upgrade is held.");
+        golden.check(0, cli.run("cluster", "hold-upgrade"));
+        golden.check(0, cli.run("cluster", "finalize-upgrade"));
     }
 
     @Test
@@ -276,13 +302,13 @@ class ClusterTest extends ThreeNodeTestCase {
         answer(
                 one,
                 status("n1", NodeRole.NODE_ROLE_FOLLOWER)
-                        .setNewestRulesVersion(10)
+                        .setNewestRulesVersion(11)
                         .setUpgrade(PendingUpgrade.newBuilder().setText("the upgrade is not finalized")));
         answer(two, status("n2", NodeRole.NODE_ROLE_LEADER));
         List<Boolean> undone = new CopyOnWriteArrayList<>();
         one.answers(ClusterUpgradeServiceGrpc.getHoldUpgradeMethod(), question -> {
             undone.add(question.getUndo());
-            return HoldUpgradeResponse.newBuilder().setRulesVersion(9).build();
+            return HoldUpgradeResponse.newBuilder().setRulesVersion(10).build();
         });
 
         golden.check(0, cli.run("cluster", "hold-upgrade"));

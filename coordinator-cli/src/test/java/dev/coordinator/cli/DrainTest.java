@@ -339,12 +339,12 @@ class DrainTest {
     @Test
     void anOldNodeIsRefusedBeforeAnyChange() {
         pools.add("backup", "a1", "b1");
-        pools.status.setNewestRulesVersion(8);
+        pools.status.setNewestRulesVersion(9);
 
         Result result = drain("");
 
         assertThat(result.status()).isEqualTo(ExitStatus.PRECONDITION.code());
-        assertThat(result.err()).contains("Upgrade it to 1.6.0 first");
+        assertThat(result.err()).contains("Upgrade it to 2.0.0 first");
         assertThat(pools.operations).isEmpty();
     }
 

@@ -2,7 +2,6 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;
@@ -37,13 +36,6 @@ class ExplainTest {
                         .setText("has a lower priority")));
 
         golden.check(0, cli.run("explain", "orders"));
-    }
-
-    @Test
-    void anOldNodeThatSendsNoTextIsRefused() {
-        answer(ExplainResponse.newBuilder().setNext("app-2"));
-
-        golden.check(ExitStatus.PRECONDITION.code(), cli.run("explain", "orders"));
     }
 
     @Test

@@ -78,9 +78,9 @@ final class FakePools {
 
     final ListSitesResponse.Builder sites = ListSitesResponse.newBuilder();
 
-    /** The status of a node of release 1.6.0 whose upgrade was never finalized. */
+    /** The status of a node of release 2.0.0 whose upgrade was never finalized. */
     final StatusResponse.Builder status =
-            StatusResponse.newBuilder().setRulesVersion(1).setNewestRulesVersion(9);
+            StatusResponse.newBuilder().setRulesVersion(9).setNewestRulesVersion(10);
 
     FakePools(FakeNode node) {
         serve(node, ClusterServiceGrpc.getStatusMethod(), request -> status.build());

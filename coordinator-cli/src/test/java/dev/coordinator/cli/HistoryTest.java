@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CandidateVerdict;
@@ -51,13 +50,6 @@ class HistoryTest {
 
         golden.check(0, cli.run("history", "orders"));
         golden.check(0, cli.run("history", "orders", "-o", "wide"));
-    }
-
-    @Test
-    void anOldNodeThatSendsNoTextIsRefused() {
-        answer(change("").setFrom("app-1"));
-
-        golden.check(ExitStatus.PRECONDITION.code(), cli.run("history", "orders"));
     }
 
     @Test

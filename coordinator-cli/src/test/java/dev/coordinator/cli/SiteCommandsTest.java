@@ -141,7 +141,7 @@ class SiteCommandsTest {
         pools.addInSites("idle", "fra1", "ams1");
         pools.status.setNewestRulesVersion(5);
 
-        assertThat(prefer("ams").err()).contains("Upgrade it to 1.6.0 first");
+        assertThat(prefer("ams").err()).contains("Upgrade it to 2.0.0 first");
 
         assertThat(pools.operations).isEmpty();
     }

@@ -128,8 +128,12 @@ class SwitchoverDryRunTest {
                 question -> ExplainResponse.newBuilder()
                         .setPool(pool)
                         .setHandoverTo(handoverTo)
-                        .addCandidates(Samples.candidate("app-2", CandidateVerdict.CANDIDATE_VERDICT_CHOSEN))
-                        .addCandidates(Samples.candidate("app-3", CandidateVerdict.CANDIDATE_VERDICT_LOWER_PRIORITY))
+                        .addCandidates(Samples.candidate("app-2", CandidateVerdict.CANDIDATE_VERDICT_CHOSEN).toBuilder()
+                                .setText("chosen"))
+                        .addCandidates(
+                                Samples.candidate("app-3", CandidateVerdict.CANDIDATE_VERDICT_LOWER_PRIORITY)
+                                        .toBuilder()
+                                        .setText("lower priority"))
                         .build());
         node.answers(PoolServiceGrpc.getListInstancesMethod(), question -> {
             int page = question.getPageToken().isEmpty() ? 0 : Integer.parseInt(question.getPageToken());

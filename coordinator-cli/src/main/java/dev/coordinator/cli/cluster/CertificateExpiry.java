@@ -7,7 +7,7 @@ import java.time.Duration;
 /** Expiry of a listener's certificates: its own, its intermediates and the authorities that it trusts. */
 public final class CertificateExpiry {
 
-    /** The longest warning period, and the only one for nodes of releases that report none. */
+    /** The longest warning period. */
     public static final Duration MAX_WARNING = Duration.ofDays(30);
 
     private CertificateExpiry() {}
@@ -21,12 +21,9 @@ public final class CertificateExpiry {
 
     /** Whether one of them needs attention. */
     public static boolean isDue(ListenerCertificate certificate, long nowMillis) {
-        long own = certificate.getWarnFromMs() > 0
-                ? certificate.getWarnFromMs()
-                : certificate.getNotAfterMs() - MAX_WARNING.toMillis();
         return nowMillis
                 >= certificate.getIssuersList().stream()
                         .mapToLong(IssuerCertificate::getWarnFromMs)
-                        .reduce(own, Math::min);
+                        .reduce(certificate.getWarnFromMs(), Math::min);
     }
 }

@@ -50,12 +50,10 @@ public record FallbackReader(
     }
 
     /** Gives all pools to a collector, one page at a time. Each attempt begins with a new collector. */
-    public <C extends Consumer<ListPoolsResponse>> NodeRead<C> scanPools(
-            boolean withInstances, Supplier<C> newCollector) {
+    public <C extends Consumer<ListPoolsResponse>> NodeRead<C> scanPools(Supplier<C> newCollector) {
         return read((node, consistency) -> {
             C collector = newCollector.get();
-            ListPoolsRequest.Builder request =
-                    ListPoolsRequest.newBuilder().setPageSize(PAGE_SIZE).setWithInstances(withInstances);
+            ListPoolsRequest.Builder request = ListPoolsRequest.newBuilder().setPageSize(PAGE_SIZE);
             do {
                 ListPoolsResponse page = readPage(node, consistency, request);
                 collector.accept(page);

@@ -33,10 +33,13 @@ public final class HoldUpgradeCommand extends ClusterOperation {
     public Integer call() {
         ClusterAdminClient admin = new ClusterAdminClient(context);
         ClusterStatus status = admin.initialStatus();
-        if (status.nodes().stream().flatMap(node -> node.status().stream()).allMatch(OldNode::runsOldestRelease)) {
+        if (!undo
+                && status.nodes().stream()
+                        .flatMap(node -> node.status().stream())
+                        .allMatch(OldNode::hasOnlyOldestRules)) {
             context.printError(
-                    "No upgraded node responds, so nothing was changed. Run this command again after you have"
-                            + " upgraded the first node. The week begins only with the last one.");
+                    "There is no upgrade to hold, because no node that responds supports newer rules. If the next release has"
+                            + " some, run this command again after you have upgraded the first node. The week begins only with the last one.");
             return ExitStatus.PRECONDITION.code();
         }
         HoldUpgradeRequest request = HoldUpgradeRequest.newBuilder()

@@ -161,7 +161,7 @@ public final class NodeTable {
                 .of(clusterStatus.nodes());
     }
 
-    /** Empty if the last minute had no writes, or the node doesn't report them. */
+    /** Empty if the last minute had no writes, or the node has not responded. */
     private static Cell writeLatency(Optional<StatusResponse> status, ToLongFunction<LogWrites> which) {
         return status.filter(own -> own.getLogWrites().getCount() > 0)
                 .map(own -> new Cell(

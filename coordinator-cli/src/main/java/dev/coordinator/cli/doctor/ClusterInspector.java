@@ -82,21 +82,7 @@ public final class ClusterInspector {
                 pools,
                 readSites(second),
                 readHosts(second, pools),
-                readPolicy(second),
-                surveyUpgrade(second));
-    }
-
-    private List<Finding> surveyUpgrade(ClusterStatus status) {
-        List<StatusResponse> nodes =
-                status.nodes().stream().flatMap(node -> node.status().stream()).toList();
-        if (!UpgradeSurvey.isDue(nodes)) {
-            return List.of();
-        }
-        return new FallbackReader(cluster, status, List.of(), cluster.timeout(), () -> {})
-                .scanPools(true, UpgradeSurvey::new)
-                .response()
-                .orElseGet(UpgradeSurvey::new)
-                .findings(nodes);
+                readPolicy(second));
     }
 
     private Optional<GetPolicyResponse> readPolicy(ClusterStatus status) {
@@ -170,7 +156,7 @@ public final class ClusterInspector {
         List<String> nodes =
                 quorum.hasQuorum() ? List.copyOf(status.endpointsByNode().keySet()) : List.of();
         NodeRead<PoolSelection> read = new FallbackReader(cluster, status, nodes, cluster.timeout(), () -> {})
-                .scanPools(false, () -> new PoolSelection(maxPools));
+                .scanPools(() -> new PoolSelection(maxPools));
         return read.response()
                 .map(selection -> selection.result(read.isStale() ? read.node() : ""))
                 .orElseGet(() -> PoolReadResult.failed(read.errors()));

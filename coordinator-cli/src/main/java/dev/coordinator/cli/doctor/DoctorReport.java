@@ -54,7 +54,6 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("clock-rate", ClockRateProbe::rate),
             new DoctorCheck("versions", ofAllNodes(NodeChecks::versions)),
             new DoctorCheck("versions", NodeChecks::tooOldReleases),
-            new DoctorCheck("upgrade", data -> data.upgradeBreaks().stream()),
             new DoctorCheck("change", HostChecks::membership),
             new DoctorCheck("disk-latency", ofAllNodes(HostChecks::diskLatency)),
             new DoctorCheck("wall-clock", HostChecks::wallClocks),

@@ -30,7 +30,6 @@ import java.util.stream.Stream;
  * @param sites with the verdicts on their loss; empty if no node names a site, or none has answered
  * @param hosts of the instances; empty if no pool needs attention, or the leader has not listed them
  * @param policy of the cluster; empty without a quorum
- * @param upgradeBreaks empty unless all nodes run release 1.6.0
  */
 public record InspectionData(
         Instant time,
@@ -44,14 +43,12 @@ public record InspectionData(
         PoolReadResult pools,
         ListSitesResponse sites,
         List<Host> hosts,
-        Optional<GetPolicyResponse> policy,
-        List<Finding> upgradeBreaks) {
+        Optional<GetPolicyResponse> policy) {
 
     public InspectionData {
         earlier = List.copyOf(earlier);
         later = List.copyOf(later);
         hosts = List.copyOf(hosts);
-        upgradeBreaks = List.copyOf(upgradeBreaks);
     }
 
     /** The quorum status, from the second status of the nodes. */

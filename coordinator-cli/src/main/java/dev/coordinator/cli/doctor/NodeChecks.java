@@ -4,6 +4,7 @@ import dev.coordinator.cli.cluster.LinkTable;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.command.ConnectionAdvice;
+import dev.coordinator.command.OldNode;
 import dev.coordinator.command.connection.FailureReason.ReasonKind;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.common.text.DurationText;
@@ -23,9 +24,6 @@ import java.util.stream.Stream;
 final class NodeChecks {
 
     private static final String LOGS = "on its machine run: journalctl -u coordinator-server -n 100";
-
-    /** The newest version of the lease rules that release 1.6.0 supports. */
-    static final int RULES_OF_OLDEST_RELEASE = 9;
 
     private NodeChecks() {}
 
@@ -307,11 +305,12 @@ final class NodeChecks {
     /** Neither this command nor the nodes of its release work with such a node. */
     static Stream<Finding> tooOldReleases(InspectionData data) {
         return data.respondingNodes()
-                .filter(status -> status.getNewestRulesVersion() < RULES_OF_OLDEST_RELEASE)
+                .filter(OldNode::isTooOld)
                 .map(status -> Finding.problem(
                         status.getNodeId(),
-                        "runs a release before 1.6.0, which doesn't work with " + data.version(),
-                        "upgrade to 1.6.0 first, on all nodes and one release at a time"));
+                        "runs a release before " + OldNode.OLDEST_RELEASE + ", which doesn't work with "
+                                + data.version(),
+                        "upgrade to " + OldNode.OLDEST_RELEASE + " first, on all nodes and one release at a time"));
     }
 
     static Stream<Finding> versions(InspectionData data) {

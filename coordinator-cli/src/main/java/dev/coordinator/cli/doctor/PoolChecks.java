@@ -5,7 +5,6 @@ import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
 import java.util.ArrayList;
@@ -87,25 +86,13 @@ final class PoolChecks {
     }
 
     private static Stream<CheckFinding> findings(List<Pool> pools, boolean isStale) {
-        Stream<CheckFinding> ofOldNodes = pools.stream()
-                .filter(pool -> pool.getFindingsCount() == 0 && pool.getState() != PoolState.POOL_STATE_HELD)
-                .map(pool -> new CheckFinding("primary", ofState(pool)));
-        Stream<CheckFinding> found = pools.stream()
+        return pools.stream()
                 .flatMap(pool -> pool.getFindingsList().stream().map(finding -> new PoolFinding(pool, finding)))
                 .filter(each -> each.finding().getSeverity() != Severity.SEVERITY_INFO)
                 // Old data doesn't show whether a check-in is overdue.
                 .filter(each -> !isStale || !each.finding().getCheck().equals("renewal"))
                 .sorted(Comparator.comparingInt(each -> each.finding().getRank()))
                 .map(PoolFinding::toCheckFinding);
-        return Stream.concat(ofOldNodes, found);
-    }
-
-    private static Finding ofState(Pool pool) {
-        String where = Finding.pool(pool);
-        String explain = "coordctl explain " + pool.getName();
-        return pool.getState() == PoolState.POOL_STATE_VACANT && pool.getInstances() > 0
-                ? Finding.problem(where, "has no primary", explain)
-                : Finding.warning(where, "its state is " + Formats.fromEnum(pool.getState()), explain);
     }
 
     private record PoolFinding(Pool pool, dev.coordinator.v1.Finding finding) {

@@ -2,7 +2,6 @@ package dev.coordinator.cli.fleet;
 
 import com.google.protobuf.Struct;
 import dev.coordinator.command.CliCommand;
-import dev.coordinator.command.OldNode;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.command.text.MessageJson;
@@ -35,9 +34,6 @@ public final class ExportCommand extends CliCommand {
     public Integer call() {
         Map<String, PoolSettings> pools = new TreeMap<>();
         for (Pool pool : new PoolWorkers(context).listPools(prefix)) {
-            if (!pool.hasOwnSettings()) {
-                throw OldNode.refusal();
-            }
             if (!PoolsFile.values(pool.getOwnSettings()).isEmpty()) {
                 pools.put(pool.getName(), pool.getOwnSettings());
             }

@@ -1,9 +1,7 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.command.CliCommand;
-import dev.coordinator.command.OldNode;
 import dev.coordinator.command.ReadOptions;
-import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.Style;
 import dev.coordinator.command.text.Table;
 import dev.coordinator.command.text.Table.Cell;
@@ -53,15 +51,12 @@ public final class ExplainCommand extends CliCommand {
     }
 
     private void show(ExplainResponse response) {
-        if (response.getTextCount() == 0) {
-            throw OldNode.refusal();
-        }
         response.getTextList().forEach(context::printWrapped);
         if (!isPlain(response.getCourseList())) {
             context.print("");
             context.print(new Columns<ForetoldChange>()
                     .add("IN", each -> DurationText.atMost(each.getInMs()))
-                    .add("WHAT", each -> new Cell(PoolText.describe(each.getChange()), Style.of(each.getChange())))
+                    .add("WHAT", each -> new Cell(each.getChange().getText(), Style.of(each.getChange())))
                     .of(response.getCourseList())
                     .lines(context.layout()));
         }
@@ -82,7 +77,7 @@ public final class ExplainCommand extends CliCommand {
     public static Table candidates(ExplainResponse response) {
         return new Columns<Candidate>()
                 .add("CANDIDATE", Candidate::getInstanceId)
-                .add("WHY", each -> each.getText().isEmpty() ? Formats.fromEnum(each.getVerdict()) : each.getText())
+                .add("WHY", Candidate::getText)
                 .of(response.getCandidatesList());
     }
 }

@@ -38,10 +38,7 @@ public final class FittingInterval {
         }
         try {
             Optional<Pool> before = pool.get();
-            boolean mayBeChosen = before.filter(known ->
-                            !known.hasOwnSettings() || known.getOwnSettings().hasCheckInIntervalMs())
-                    .isPresent();
-            if (mayBeChosen) {
+            if (before.isPresent() && before.get().getOwnSettings().hasCheckInIntervalMs()) {
                 return Optional.empty();
             }
             long present = before.map(Pool::getSettings).orElseGet(defaults).getCheckInIntervalMs();

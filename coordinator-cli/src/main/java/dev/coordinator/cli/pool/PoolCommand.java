@@ -69,7 +69,7 @@ public final class PoolCommand extends CliCommand {
         KeyValueList list = currentState(new KeyValueList().add("Pool", pool.getName()), pool, zone);
         if (pool.hasLastChange()) {
             Change change = pool.getLastChange();
-            list.add("Last change", PoolText.describe(change))
+            list.add("Last change", change.getText())
                     .add("", Formats.timestamp(change.getTime(), zone))
                     .add("Ranking", PoolText.ranking(change));
         }

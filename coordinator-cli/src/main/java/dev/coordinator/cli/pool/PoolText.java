@@ -1,7 +1,6 @@
 package dev.coordinator.cli.pool;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import dev.coordinator.command.OldNode;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.KeyValueList;
 import dev.coordinator.command.text.SanitizedText;
@@ -135,14 +134,6 @@ public final class PoolText {
         return "by " + suspension.getActor() + comment + "; " + until;
     }
 
-    /** The node's description of a change. */
-    public static String describe(Change change) {
-        if (change.getText().isEmpty()) {
-            throw OldNode.refusal();
-        }
-        return change.getText();
-    }
-
     /** "app-2 (chosen), app-3 (lower priority)". */
     static String ranking(Change change) {
         return change.getCandidatesList().stream()
@@ -157,7 +148,7 @@ public final class PoolText {
     /** Time and description of a change: one line, more if the terminal is narrow. */
     public static List<String> changeLines(Change change, TextLayout layout, ZoneId zone) {
         return layout.hanging(
-                Formats.timestamp(change.getTime(), zone) + "  ", SanitizedText.of(describe(change)), Style.of(change));
+                Formats.timestamp(change.getTime(), zone) + "  ", SanitizedText.of(change.getText()), Style.of(change));
     }
 
     /** A change with the ranking below it: for grants, or with {@code everyRanking} for each change that has one. */

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.setup;
 
-import dev.coordinator.command.OldNode;
 import dev.coordinator.v1.PushRevisionResponse;
 
 /**
@@ -36,16 +35,8 @@ record NodeResult(PushedNode node, PushVerdict verdict, PushRevisionResponse res
         NO_MEMBER
     }
 
-    /** A node that names neither its data directory nor the members could bring a revoked token back, and so gets no push. */
     static NodeResult responded(PushedNode node, PushRevisionResponse response) {
-        return response.getStorageId() == 0 && response.getMembersCount() == 0
-                ? tooOld(node)
-                : new NodeResult(node, PushVerdict.UNCHANGED, response, "");
-    }
-
-    static NodeResult tooOld(PushedNode node) {
-        return failed(
-                node, PushVerdict.UNABLE, "it runs a release before " + OldNode.OLDEST_RELEASE + ". " + OldNode.REMEDY);
+        return new NodeResult(node, PushVerdict.UNCHANGED, response, "");
     }
 
     static NodeResult failed(PushedNode node, PushVerdict verdict, String error) {

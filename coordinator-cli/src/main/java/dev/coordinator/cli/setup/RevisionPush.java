@@ -7,6 +7,7 @@ import dev.coordinator.cli.setup.NodeResult.PushedNode;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.OldNode;
 import dev.coordinator.command.connection.CallResult;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.FailedAttempt;
@@ -260,7 +261,7 @@ final class RevisionPush {
             return NodeResult.failed(node, PushVerdict.BUSY, attempt.description());
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            return NodeResult.tooOld(node);
+            return NodeResult.failed(node, PushVerdict.UNABLE, "it " + OldNode.REFUSAL);
         }
         return attempt.isTlsFailure()
                 ? NodeResult.failed(node, PushVerdict.UNABLE, attempt.description() + install)

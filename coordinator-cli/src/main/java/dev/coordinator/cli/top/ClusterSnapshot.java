@@ -108,7 +108,7 @@ record ClusterSnapshot(
     /**
      * Rates at which one node applies the log, between two of its responses and by its own clock.
      *
-     * @param checkIns check-ins per second; empty if the node doesn't count them, or had none since it started
+     * @param checkIns check-ins per second; empty if the node has had none since it started
      * @param entries log entries per second
      */
     record ApplyRates(String node, Optional<Double> checkIns, double entries) {

@@ -129,7 +129,7 @@ public final class WatchCommand extends CliCommand {
                     change.getPool(),
                     Formats.fromEnum(change.getKind()),
                     Style.of(change),
-                    PoolText.describe(change));
+                    change.getText());
         }
 
         private List<String> lines(String time, String pool, String kind, Style style, String sentence) {

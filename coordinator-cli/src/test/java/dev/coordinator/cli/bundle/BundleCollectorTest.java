@@ -23,7 +23,6 @@ import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.NodeStanding;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
-import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.StatusResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -260,10 +259,6 @@ class BundleCollectorTest {
     }
 
     private static Pool vacant(String name) {
-        return Pool.newBuilder()
-                .setName(name)
-                .setState(PoolState.POOL_STATE_VACANT)
-                .setInstances(2)
-                .build();
+        return Samples.VACANT.toBuilder().setName(name).build();
     }
 }

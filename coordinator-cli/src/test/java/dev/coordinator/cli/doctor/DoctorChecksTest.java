@@ -388,10 +388,10 @@ class DoctorChecksTest {
 
     @Test
     void aNodeOfAReleaseThatIsTooOldIsAProblem() {
-        later = nodes(status("n1").setNewestRulesVersion(9), status("n2").setNewestRulesVersion(8), status("n3"));
+        later = nodes(status("n1").setRulesVersion(9), status("n2").setNewestRulesVersion(9), status("n3"));
 
         assertFindings("problem versions n2");
-        assertThat(report().entries().get(0).finding().remedy()).startsWith("upgrade to 1.6.0 first");
+        assertThat(report().entries().get(0).finding().remedy()).startsWith("upgrade to 2.0.0 first");
     }
 
     @Test
@@ -476,8 +476,7 @@ class DoctorChecksTest {
                 PoolReadResult.failed("unread"),
                 sites.build(),
                 List.of(),
-                policy,
-                List.of());
+                policy);
 
         assertThat(NodeChecks.reachability(data))
                 .singleElement()
@@ -522,7 +521,6 @@ class DoctorChecksTest {
                 reading,
                 sites.build(),
                 List.of(),
-                policy,
-                List.of());
+                policy);
     }
 }

@@ -75,7 +75,6 @@ final class HostChecksTest {
                 noPools,
                 ListSitesResponse.getDefaultInstance(),
                 List.of(),
-                Optional.empty(),
-                List.of());
+                Optional.empty());
     }
 }

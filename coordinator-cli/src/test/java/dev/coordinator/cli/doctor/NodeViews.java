@@ -39,7 +39,7 @@ final class NodeViews {
 
     static StatusResponse.Builder status(String id) {
         return StatusResponse.newBuilder()
-                .setNewestRulesVersion(9)
+                .setNewestRulesVersion(10)
                 .setClusterId("prod")
                 .setNodeId(id)
                 .setRole(id.equals("n1") ? NodeRole.NODE_ROLE_LEADER : NodeRole.NODE_ROLE_FOLLOWER)
