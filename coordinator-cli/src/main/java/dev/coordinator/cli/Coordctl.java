@@ -43,15 +43,9 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Entry point of the command line tool {@code coordctl}. */
-public final class Coordctl {
+public record Coordctl(Environment environment) {
 
     private static final int USAGE_WIDTH = 80;
-
-    private final Environment environment;
-
-    public Coordctl(Environment environment) {
-        this.environment = environment;
-    }
 
     /**
      * Runs one command and returns the exit status. Parses with the named commands only; if that fails, with all

@@ -10,15 +10,9 @@ import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.ParseResult;
 
 /** Execution of a command only on an operating system that supports it. Help works everywhere. */
-final class SystemRequirements implements IExecutionStrategy {
+record SystemRequirements(OperatingSystem system) implements IExecutionStrategy {
 
     private static final Set<String> WITH_SECRET_FOLDER = Set.of("setup", "certs");
-
-    private final OperatingSystem system;
-
-    SystemRequirements(OperatingSystem system) {
-        this.system = system;
-    }
 
     @Override
     public int execute(ParseResult parsed) {

@@ -284,7 +284,7 @@ public final class CommandContext {
         interrupts().onInterrupt(() -> {
             action.run();
             // If the output is blocked, the process exits without the rest of it.
-            boolean unused = time().awaitUninterruptibly(atMost, finished::await);
+            boolean _ = time().awaitUninterruptibly(atMost, finished::await);
         });
     }
 

@@ -19,13 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Printer for errors: what went wrong and what to do next. Prints a stack trace only with {@code --debug}. */
-public final class ErrorReporter {
-
-    private final CommandContext context;
-
-    public ErrorReporter(CommandContext context) {
-        this.context = context;
-    }
+public record ErrorReporter(CommandContext context) {
 
     /** Prints the error and returns the exit status of the process. */
     public ExitStatus report(Exception failure) {

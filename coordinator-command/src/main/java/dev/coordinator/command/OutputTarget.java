@@ -14,20 +14,12 @@ import java.util.Set;
  * Place where the user wants a result: a file, or a stream. {@code -} is standard output; a pipe or a character device
  * is written to. A link is followed. None of them is ever replaced by a file.
  */
-public final class OutputTarget {
+public record OutputTarget(CommandContext context, Path path) {
 
     private static final Set<String> STANDARD_OUTPUT = Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");
     private static final int FILE_TYPE = 0170000;
     private static final int PIPE = 0010000;
     private static final int CHARACTER_DEVICE = 0020000;
-
-    private final CommandContext context;
-    private final Path path;
-
-    public OutputTarget(CommandContext context, Path path) {
-        this.context = context;
-        this.path = path;
-    }
 
     private boolean isStandardOutput() {
         return STANDARD_OUTPUT.contains(path.toString());

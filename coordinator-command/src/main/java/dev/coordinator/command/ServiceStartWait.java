@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Wait until the group of one primary runs. Each command that starts or moves a group takes its verdict from here. */
-public final class ServiceStartWait {
+public record ServiceStartWait(String host, Time time, BooleanSupplier isCancelled, Consumer<String> notices) {
 
     /** Longer than a host lets a start take by default. A host that allows more reports that. */
     static final Duration USUAL_LIMIT = Duration.ofMinutes(11);
@@ -34,18 +34,6 @@ public final class ServiceStartWait {
 
     private static final Duration NOTICE_AFTER = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(300);
-
-    private final String host;
-    private final Time time;
-    private final BooleanSupplier isCancelled;
-    private final Consumer<String> notices;
-
-    public ServiceStartWait(String host, Time time, BooleanSupplier isCancelled, Consumer<String> notices) {
-        this.host = host;
-        this.time = time;
-        this.isCancelled = isCancelled;
-        this.notices = notices;
-    }
 
     /** Follows what the host reports to the cluster about this epoch. */
     public StartVerdict await(ClusterClient cluster, String pool, long epoch) {

@@ -23,23 +23,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
-/** Pools of benchmarks, which have a common prefix that no other pools use. */
-final class BenchPools {
+/**
+ * Pools of benchmarks, which have a common prefix that no other pools use.
+ *
+ * @param requestedBy the user, for the audit log of deletions
+ */
+record BenchPools(ClusterClient cluster, String requestedBy) {
 
     /** Prefix of all benchmark pools. */
     static final String PREFIX = "coordctl-bench:";
 
     private static final int DELETE_BATCH_SIZE = 100;
     private static final int ROUNDS = 3;
-
-    private final ClusterClient cluster;
-    private final String requestedBy;
-
-    /** @param requestedBy the user, for the audit log of deletions */
-    BenchPools(ClusterClient cluster, String requestedBy) {
-        this.cluster = cluster;
-        this.requestedBy = requestedBy;
-    }
 
     /** Creates a prefix that no earlier run has used. */
     static String freshPrefix() {

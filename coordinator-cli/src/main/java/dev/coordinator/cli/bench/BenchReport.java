@@ -54,16 +54,6 @@ record BenchReport(
         figures = List.copyOf(figures);
     }
 
-    BenchReport(
-            String what,
-            String noun,
-            Duration time,
-            LatencyRecorder latencies,
-            List<NodeUsage> nodes,
-            Duration ownCpu) {
-        this(what, noun, time, latencies, nodes, ownCpu, List.of());
-    }
-
     /** Result with its key and value for JSON, and its line for people. */
     record Figure(String key, double value, String line) {
 

@@ -2,10 +2,13 @@ package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
 import dev.coordinator.cli.bench.CheckInClient.UnaryCheckInClient;
+import dev.coordinator.cli.bench.HttpCheckInClient.Imitated;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.client.token.ClientToken;
 import java.util.List;
+import java.util.Optional;
 
 /** Ways to send check-ins. The names are the values of the option. */
 public enum CallStyle {
@@ -17,11 +20,9 @@ public enum CallStyle {
     LoadGenerator.ClientFactory clientFactory(
             BenchEnvironment environment, List<TcpEndpoint> ports, NodeSelection nodeSelection) {
         if (this == http) {
+            Optional<ClientToken> token = environment.commandContext().token();
             return (worker, loop, listener) -> new HttpCheckInClient(
-                    ports.get(worker % ports.size()),
-                    environment.commandContext().token(),
-                    loop,
-                    listener);
+                    Imitated.SHELL_SCRIPT, ports.get(worker % ports.size()), token, loop, listener, Optional::empty);
         }
         List<Endpoint> nodes = environment.endpoints(nodeSelection);
         return (worker, loop, listener) -> {

@@ -149,17 +149,8 @@ interface CheckInClient {
     }
 
     /** Client that sends each check-in in full, as a unary call. */
-    final class UnaryCheckInClient implements CheckInClient {
-
-        private final ManagedChannel channel;
-        private final EventLoop loop;
-        private final ResponseListener listener;
-
-        UnaryCheckInClient(ManagedChannel channel, EventLoop loop, ResponseListener listener) {
-            this.channel = channel;
-            this.loop = loop;
-            this.listener = listener;
-        }
+    record UnaryCheckInClient(ManagedChannel channel, EventLoop loop, ResponseListener listener)
+            implements CheckInClient {
 
         @Override
         public void send(SimulatedInstance instance) {

@@ -2,6 +2,7 @@ package dev.coordinator.cli.bench;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import dev.coordinator.cli.bench.CheckInClient.ResponseListener;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.v1.CheckInRequest;
@@ -42,34 +43,27 @@ final class HttpCheckInClient implements CheckInClient {
     private final EventLoop loop;
     private final ResponseListener listener;
     private final Supplier<Optional<SSLEngine>> tls;
-    private final boolean isComplete;
+    private final Imitated imitated;
     private @Nullable Channel connection;
     private @Nullable SimulatedInstance waiting;
 
-    /** Creates a client like a shell script: no TLS, requests without a body, and only the status of a response counts. */
-    HttpCheckInClient(TcpEndpoint endpoint, Optional<ClientToken> token, EventLoop loop, ResponseListener listener) {
-        this(endpoint, token, loop, listener, Optional::empty, false);
+    /** The kind of client whose requests this one sends. */
+    enum Imitated {
+        /** Requests have no body, and only the status of a response counts. */
+        SHELL_SCRIPT,
+        /** It sends incarnation and epoch, and reads the response. */
+        LIBRARY
     }
 
-    /** Creates a client like a library: it sends incarnation and epoch, and reads the response. */
-    static HttpCheckInClient complete(
+    HttpCheckInClient(
+            Imitated imitated,
             TcpEndpoint endpoint,
             Optional<ClientToken> token,
             EventLoop loop,
             ResponseListener listener,
             Supplier<Optional<SSLEngine>> tls) {
-        return new HttpCheckInClient(endpoint, token, loop, listener, tls, true);
-    }
-
-    private HttpCheckInClient(
-            TcpEndpoint endpoint,
-            Optional<ClientToken> token,
-            EventLoop loop,
-            ResponseListener listener,
-            Supplier<Optional<SSLEngine>> tls,
-            boolean isComplete) {
+        this.imitated = imitated;
         this.tls = tls;
-        this.isComplete = isComplete;
         this.endpoint = endpoint;
         this.token = token;
         this.loop = loop;
@@ -118,16 +112,16 @@ final class HttpCheckInClient implements CheckInClient {
                 HttpVersion.HTTP_1_1,
                 HttpMethod.POST,
                 "/v1/pools/" + instance.pool() + "/instances/" + instance.instance() + ":checkIn",
-                isComplete ? body(instance.checkIn()) : Unpooled.EMPTY_BUFFER);
+                imitated == Imitated.LIBRARY ? body(instance.checkIn()) : Unpooled.EMPTY_BUFFER);
         request.headers()
                 .set(HttpHeaderNames.HOST, endpoint.toString())
                 .set(HttpHeaderNames.CONTENT_LENGTH, request.content().readableBytes());
-        if (isComplete) {
+        if (imitated == Imitated.LIBRARY) {
             request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
         }
         token.ifPresent(
                 credential -> request.headers().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + credential.get()));
-        var unused = open.writeAndFlush(request, open.voidPromise());
+        var _ = open.writeAndFlush(request, open.voidPromise());
     }
 
     private static ByteBuf body(CheckInRequest request) {
@@ -144,7 +138,7 @@ final class HttpCheckInClient implements CheckInClient {
             return;
         }
         boolean isOk = response.status().equals(HttpResponseStatus.OK);
-        if (isOk && isComplete) {
+        if (isOk && imitated == Imitated.LIBRARY) {
             CheckInResponse.Builder parsed = CheckInResponse.newBuilder();
             JsonFormat.parser()
                     .ignoringUnknownFields()
@@ -173,7 +167,7 @@ final class HttpCheckInClient implements CheckInClient {
         Channel open = connection;
         waiting = null;
         if (open != null) {
-            var unused = open.close();
+            var _ = open.close();
         }
     }
 
@@ -192,7 +186,7 @@ final class HttpCheckInClient implements CheckInClient {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

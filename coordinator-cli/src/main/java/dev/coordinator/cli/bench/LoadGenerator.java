@@ -1,10 +1,9 @@
 package dev.coordinator.cli.bench;
 
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.time.Time;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,10 +24,8 @@ final class LoadGenerator implements AutoCloseable {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(200);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-            Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-            new DefaultThreadFactory("coordctl-bench", true),
-            NioIoHandler.newFactory());
+    private final EventLoopGroup loops = ClusterClient.newEventLoops(
+            "coordctl-bench", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     private final Time time;
     private final ScheduledExecutorService ticker;
     private final List<LoadWorker> loadWorkers = new ArrayList<>();

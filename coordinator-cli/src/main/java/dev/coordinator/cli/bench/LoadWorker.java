@@ -186,7 +186,7 @@ final class LoadWorker implements CheckInClient.ResponseListener {
     }
 
     private void schedule(Runnable task, long nanos) {
-        var unused = timer.schedule(Duration.ofNanos(nanos), task);
+        var _ = timer.schedule(Duration.ofNanos(nanos), task);
     }
 
     /** The phase in which the check-in was sent; null if that has ended. */

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.bench;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.cli.bench.BenchReport.NodeUsage;
 import java.time.Duration;
 import java.util.List;
@@ -7,13 +8,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Measurement of a load: its latencies, and the resources that the nodes and coordctl use for it. */
-final class Measurement {
-
-    private final BenchEnvironment environment;
-
-    Measurement(BenchEnvironment environment) {
-        this.environment = environment;
-    }
+record Measurement(BenchEnvironment environment) {
 
     /**
      * Runs the load and returns the report.
@@ -28,7 +23,7 @@ final class Measurement {
         Duration passed = environment.time().since(begin);
         Duration own = ownCpu().minus(ownBefore);
         List<NodeUsage> uses = NodeUsage.between(before, NodeUsage.read(environment.cluster()));
-        return new BenchReport(what, noun, passed.compareTo(timeout) < 0 ? passed : timeout, latencies, uses, own);
+        return new BenchReport(what, noun, Comparators.min(passed, timeout), latencies, uses, own, List.of());
     }
 
     /** Progress of a phase with a duration: the elapsed part, and the responses per second. */

@@ -24,7 +24,7 @@ final class SimulatedInstance {
     private long handle;
     private int streamOfHandle;
     private long epoch;
-    private long nonce;
+
     private CheckInResponse lastResponse = CheckInResponse.getDefaultInstance();
     private boolean waiting;
     private volatile long dueNanos;
@@ -71,7 +71,7 @@ final class SimulatedInstance {
                 .setIncarnation(incarnation)
                 .setSeq(++seq)
                 .setHoldingEpoch(epoch)
-                .setNonce(nonce)
+                .setNonce(lastResponse.getNonce())
                 .build();
     }
 
@@ -95,17 +95,6 @@ final class SimulatedInstance {
         lastResponse = response;
         handle = response.getHandle();
         epoch = holds(response.getRole()) ? response.getEpoch() : 0;
-        nonce = response.getNonce();
-    }
-
-    /** Whether the cluster has accepted this incarnation, and assigned a handle for renewals. */
-    boolean hasHandle() {
-        return handle != 0;
-    }
-
-    /** Whether an earlier incarnation is still registered, and this one has yet to prove that it is alive. */
-    boolean isChallenged() {
-        return nonce != 0;
     }
 
     private static boolean holds(Role role) {

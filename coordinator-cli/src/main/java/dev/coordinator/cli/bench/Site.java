@@ -1,11 +1,9 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.time.Time;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,61 +28,36 @@ final class Site implements AutoCloseable {
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /**
-     * Starts the instances.
+     * The instances of a site.
      *
      * @param prefix of the pools
+     * @param nodes number of nodes to which they connect
      * @param ramp time over which they start
      * @param maxInterval after which an instance checks in at the latest
      * @param maxConnecting instances that connect at the same time
      */
-    Site(
-            Time time,
-            String prefix,
-            int count,
-            int nodes,
-            SiteInstance.Connector connector,
-            Duration ramp,
-            Duration maxInterval,
-            int maxConnecting) {
-        this(
-                time,
-                new MultiThreadIoEventLoopGroup(
-                        Runtime.getRuntime().availableProcessors(),
-                        new DefaultThreadFactory("site", true),
-                        NioIoHandler.newFactory()),
-                prefix,
-                count,
-                nodes,
-                connector,
-                ramp,
-                maxInterval,
-                maxConnecting);
+    record SitePlan(String prefix, int count, int nodes, Duration ramp, Duration maxInterval, int maxConnecting) {}
+
+    static Site start(Time time, SitePlan plan, SiteInstance.Connector connector) {
+        return new Site(
+                time, ClusterClient.newEventLoops("site", Runtime.getRuntime().availableProcessors()), plan, connector);
     }
 
     /** @param loops run the instances and their timers: one thread for the timers of all would slow the load down */
-    Site(
-            Time time,
-            EventLoopGroup loops,
-            String prefix,
-            int count,
-            int nodes,
-            SiteInstance.Connector connector,
-            Duration ramp,
-            Duration maxInterval,
-            int maxConnecting) {
+    Site(Time time, EventLoopGroup loops, SitePlan plan, SiteInstance.Connector connector) {
         this.time = time;
         this.loops = loops;
         tally = new SiteTally(time.nanoTime());
-        turns = new ConnectTurns(maxConnecting);
-        for (int number = 0; number < count; number++) {
+        turns = new ConnectTurns(plan.maxConnecting());
+        for (int number = 0; number < plan.count(); number++) {
             SimulatedInstance identity = new SimulatedInstance(
-                    prefix + number / INSTANCES_PER_POOL,
+                    plan.prefix() + number / INSTANCES_PER_POOL,
                     Integer.toString(number + 1),
                     ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
             SiteInstance instance =
-                    new SiteInstance(time, number, identity, nodes, connector, loops.next(), tally, turns, maxInterval);
+                    new SiteInstance(time, number, identity, plan, connector, loops.next(), tally, turns);
             instances.add(instance);
-            instance.start(ramp.toNanos() / count * number);
+            instance.start(plan.ramp().toNanos() / plan.count() * number);
         }
     }
 

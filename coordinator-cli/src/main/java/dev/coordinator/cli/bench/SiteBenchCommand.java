@@ -3,6 +3,7 @@ package dev.coordinator.cli.bench;
 import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.BenchReport.Figure;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
+import dev.coordinator.cli.bench.Site.SitePlan;
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.command.CliCommand;
@@ -13,6 +14,7 @@ import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.DoubleConsumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -101,17 +103,12 @@ public final class SiteBenchCommand extends CliCommand {
 
     private BenchReport measure(BenchEnvironment environment, List<TcpEndpoint> ports) {
         List<TcpEndpoint> nodes = http == null ? grpcPorts(environment) : ports;
-        SiteConnections connections = new SiteConnections(nodes, context.tls(), context.token());
+        SiteConnections connections = SiteConnections.of(nodes, context.tls(), context.token());
         SiteInstance.Connector connector = http == null ? connections::session : connections::http;
-        Site site = new Site(
-                environment.time(),
-                environment.prefix(),
-                instances,
-                nodes.size(),
-                connector,
-                ramp,
-                interval,
-                ConnectTurns.USUAL);
+        SitePlan plan = new SitePlan(environment.prefix(), instances, nodes.size(), ramp, interval, ConnectTurns.USUAL);
+        Site site = Site.start(environment.time(), plan, connector);
+        Measurement measurement = new Measurement(environment);
+        LongConsumer served = measurement.countProgress(instances, "instances are served");
         BenchReport report;
         LatencyRecorder start;
         try (site) {
@@ -119,21 +116,18 @@ public final class SiteBenchCommand extends CliCommand {
             start = site.run(
                     ramp.plus(PATIENCE),
                     totals -> totals.served() == instances,
-                    part -> new Measurement(environment)
-                            .countProgress(instances, "instances are served")
-                            .accept(site.totals().served()));
+                    _ -> served.accept(site.totals().served()));
             if (site.totals().served() < instances && !environment.isStopped()) {
                 throw new BenchException(
                         "Only " + site.totals().served() + " of " + instances + " instances could check in: "
                                 + String.join("; ", start.failures().keySet()));
             }
             site.run(warmUp, totals -> false, progress(environment, "warming up"));
-            report = new Measurement(environment)
-                    .measure(
-                            describe(),
-                            "check-in",
-                            duration,
-                            () -> site.run(duration, totals -> false, progress(environment, "measuring")));
+            report = measurement.measure(
+                    describe(),
+                    "check-in",
+                    duration,
+                    () -> site.run(duration, totals -> false, progress(environment, "measuring")));
         }
         SiteTotals totals = site.totals();
         totals.unexpected().ifPresent(response -> {

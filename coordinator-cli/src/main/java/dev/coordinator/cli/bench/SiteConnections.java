@@ -1,6 +1,7 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
+import dev.coordinator.cli.bench.HttpCheckInClient.Imitated;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.tls.ClientTls;
@@ -17,37 +18,23 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
-/** Connections of the instances of a site, over gRPC or HTTP. */
-final class SiteConnections {
+/**
+ * Connections of the instances of a site, over gRPC or HTTP.
+ *
+ * @param credentials for gRPC
+ * @param context for HTTP
+ */
+record SiteConnections(
+        List<TcpEndpoint> nodes,
+        ChannelCredentials credentials,
+        Optional<SSLContext> context,
+        Optional<ClientToken> token) {
 
     private static final int PORTS = 65_535;
 
-    private final List<TcpEndpoint> nodes;
-    private final Optional<ClientToken> token;
-    private final ChannelCredentials credentials;
-    private final Optional<SSLContext> context;
-
-    SiteConnections(List<TcpEndpoint> nodes, Optional<ClientTls> tls, Optional<ClientToken> token) {
-        this(
-                nodes,
-                tls.map(ClientTls::credentials).orElseGet(InsecureChannelCredentials::create),
-                tls.map(ClientTls::context),
-                token);
-    }
-
-    /**
-     * @param credentials for gRPC
-     * @param context for HTTP
-     */
-    SiteConnections(
-            List<TcpEndpoint> nodes,
-            ChannelCredentials credentials,
-            Optional<SSLContext> context,
-            Optional<ClientToken> token) {
-        this.nodes = nodes;
-        this.token = token;
-        this.credentials = credentials;
-        this.context = context;
+    static SiteConnections of(List<TcpEndpoint> nodes, Optional<ClientTls> tls, Optional<ClientToken> token) {
+        ChannelCredentials credentials = tls.map(ClientTls::credentials).orElseGet(InsecureChannelCredentials::create);
+        return new SiteConnections(nodes, credentials, tls.map(ClientTls::context), token);
     }
 
     CheckInClient session(int instance, int node, EventLoop loop, CheckInClient.ResponseListener listener) {
@@ -67,7 +54,8 @@ final class SiteConnections {
     }
 
     CheckInClient http(int instance, int node, EventLoop loop, CheckInClient.ResponseListener listener) {
-        return HttpCheckInClient.complete(
+        return new HttpCheckInClient(
+                Imitated.LIBRARY,
                 nodes.get(node),
                 token,
                 loop,

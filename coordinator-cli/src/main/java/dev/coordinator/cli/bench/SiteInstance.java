@@ -5,7 +5,6 @@ import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import io.netty.channel.EventLoop;
-import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -52,21 +51,20 @@ final class SiteInstance {
             Time time,
             int number,
             SimulatedInstance instance,
-            int nodes,
+            Site.SitePlan plan,
             Connector connector,
             EventLoop loop,
             SiteTally tally,
-            ConnectTurns turns,
-            Duration maxInterval) {
+            ConnectTurns turns) {
         this.time = time;
         this.number = number;
         this.instance = instance;
-        this.nodes = nodes;
+        this.nodes = plan.nodes();
         this.connector = connector;
         this.loop = loop;
         this.tally = tally;
         this.turns = turns;
-        this.maxIntervalNanos = maxInterval.toNanos();
+        this.maxIntervalNanos = plan.maxInterval().toNanos();
         // Not by the number alone: the first instance of each pool, its primary, would use the same node.
         this.node = (number + number / Site.INSTANCES_PER_POOL) % nodes;
     }

@@ -19,9 +19,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -150,8 +147,7 @@ public final class WatcherBenchCommand extends CliCommand {
         private final LatencyRecorder latencies = new LatencyRecorder();
         private volatile String failure = "";
         private final List<ManagedChannel> channels = new ArrayList<>();
-        private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("coordctl-watchers", true), NioIoHandler.newFactory());
+        private final EventLoopGroup loops = ClusterClient.newEventLoops("coordctl-watchers", 1);
 
         /**
          * Opens the watches.

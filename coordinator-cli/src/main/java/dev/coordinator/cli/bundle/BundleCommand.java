@@ -186,8 +186,11 @@ public final class BundleCommand extends CliCommand {
 
     /**
      * Files of a node on its host, if it was installed with the systemd unit: its configuration and the end of its log.
+     *
+     * @param root root of the file system
+     * @param path search path for programs, as in {@code PATH}
      */
-    static final class NodeHostFiles {
+    record NodeHostFiles(Time time, Path root, String path) {
 
         private static final Path CONFIGURATION = Path.of("etc/coordinator/coordinator.yaml");
         private static final String UNIT = "coordinator-server";
@@ -195,22 +198,6 @@ public final class BundleCommand extends CliCommand {
 
         private static final int MAX_TAIL_BYTES = 2 * 1024 * 1024;
         private static final int MAX_SECONDS = 20;
-
-        private final Time time;
-        private final Path root;
-        private final String path;
-
-        /**
-         * Reads nothing yet.
-         *
-         * @param root root of the file system
-         * @param path search path for programs, as in {@code PATH}
-         */
-        NodeHostFiles(Time time, Path root, String path) {
-            this.time = time;
-            this.root = root;
-            this.path = path;
-        }
 
         Path configuration() {
             return root.resolve(CONFIGURATION);
@@ -248,7 +235,7 @@ public final class BundleCommand extends CliCommand {
                                 "-n",
                                 Integer.toString(MAX_JOURNAL_LINES))
                         .redirectOutput(lines.toFile());
-                CommandOutcome unused = ShortCommand.run(command, Duration.ofSeconds(MAX_SECONDS), time);
+                CommandOutcome _ = ShortCommand.run(command, Duration.ofSeconds(MAX_SECONDS), time);
                 if (Files.size(lines) == 0) {
                     throw new IOException("the journal has no entries of " + UNIT + " that this user may read");
                 }

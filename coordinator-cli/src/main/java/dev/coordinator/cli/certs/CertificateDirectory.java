@@ -29,18 +29,12 @@ import org.bouncycastle.operator.OperatorCreationException;
  * Directory of an authority and its certificates: {@code NAME.crt} and {@code NAME.key} of each, readable by their
  * owner only.
  */
-public final class CertificateDirectory {
+public record CertificateDirectory(Path path) {
 
     public static final String AUTHORITY = "ca";
 
     private static final String CERTIFICATE = ".crt";
     private static final String KEY = ".key";
-
-    private final Path path;
-
-    public CertificateDirectory(Path path) {
-        this.path = path;
-    }
 
     public boolean has(String name) {
         return Files.exists(certificate(name)) || Files.exists(key(name));

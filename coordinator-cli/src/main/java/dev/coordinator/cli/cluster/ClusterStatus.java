@@ -1,6 +1,7 @@
 package dev.coordinator.cli.cluster;
 
 import com.google.protobuf.Struct;
+import dev.coordinator.cli.cluster.NodeView.AddressKind;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.command.connection.CallResult;
@@ -151,14 +152,10 @@ public final class ClusterStatus {
         List<NodeView> views = new ArrayList<>();
         long nodes = silentNodes;
         for (FailedAttempt attempt : silent) {
-            String address = attempt.endpoint().toString();
-            if (attempt.endpoint() instanceof UnixEndpoint || nodes-- > 0) {
-                views.add(NodeView.unreachableAlias(address, attempt.reason()));
-            } else if (hasRoster) {
-                views.add(NodeView.unknownEndpoint(address, attempt.reason()));
-            } else {
-                views.add(NodeView.unreachable("", address, Optional.empty(), attempt.reason()));
-            }
+            boolean isAlias = attempt.endpoint() instanceof UnixEndpoint || nodes-- > 0;
+            AddressKind kind =
+                    isAlias ? AddressKind.ALIAS : hasRoster ? AddressKind.UNKNOWN_ENDPOINT : AddressKind.NODE;
+            views.add(NodeView.unlisted(kind, attempt.endpoint().toString(), attempt.reason()));
         }
         return views;
     }

@@ -44,34 +44,9 @@ public record NodeView(
             .thenComparing(NodeView::nodeId)
             .thenComparing(NodeView::apiAddress);
 
-    public static NodeView responding(StatusResponse status, String apiAddress) {
-        Node own = Node.newBuilder()
-                .setNodeId(status.getNodeId())
-                .setApiAddress(apiAddress)
-                .build();
-        return responding(status, apiAddress, Optional.of(own));
-    }
-
-    public static NodeView unreachable(String nodeId, String apiAddress, FailureReason failure) {
-        return unreachable(nodeId, apiAddress, Optional.empty(), failure);
-    }
-
-    /** An endpoint that doesn't respond and probably belongs to a listed node that doesn't respond either. */
-    static NodeView unreachableAlias(String apiAddress, FailureReason failure) {
-        return new NodeView(
-                "", apiAddress, Optional.empty(), Optional.empty(), Optional.of(failure), AddressKind.ALIAS, false);
-    }
-
-    /** An endpoint that doesn't respond and belongs to no listed node. */
-    public static NodeView unknownEndpoint(String apiAddress, FailureReason failure) {
-        return new NodeView(
-                "",
-                apiAddress,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(failure),
-                AddressKind.UNKNOWN_ENDPOINT,
-                false);
+    /** An endpoint that doesn't respond, and that no node lists. */
+    public static NodeView unlisted(AddressKind kind, String apiAddress, FailureReason failure) {
+        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), Optional.of(failure), kind, false);
     }
 
     public static NodeView responding(StatusResponse status, String apiAddress, Optional<Node> listed) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * of a longer gap is not counted. An idle cluster applies no entries, so this probe causes some with linearizable
  * reads.
  */
-final class ClockRateProbe {
+record ClockRateProbe(ClusterClient cluster, Endpoint leader) {
 
     private static final Duration MAX_STEP = Duration.ofSeconds(2);
 
@@ -35,14 +35,6 @@ final class ClockRateProbe {
 
     /** A less exact measurement took too little time, and only shows errors that are larger still. */
     private static final double MAX_RESOLUTION = 0.1;
-
-    private final ClusterClient cluster;
-    private final Endpoint leader;
-
-    ClockRateProbe(ClusterClient cluster, Endpoint leader) {
-        this.cluster = cluster;
-        this.leader = leader;
-    }
 
     /** A status with the leader's cluster time, and this machine's monotonic clock before and after it was read. */
     private record TimedStatus(StatusResponse status, long beforeNanos, long afterNanos) {}

@@ -30,24 +30,11 @@ import java.util.Optional;
  * Inspector that collects data about a cluster for a short time. Changes nothing.
  *
  * <p>It reads the status of every node twice. In between it reads the pools and the leader's clock.
+ *
+ * @param span minimum duration; a longer one compares clock rates more precisely
+ * @param maxPools maximum number of pools to keep of each severity; all are read
  */
-public final class ClusterInspector {
-
-    private final ClusterClient cluster;
-    private final Duration span;
-    private final int maxPools;
-
-    /**
-     * Sends nothing yet.
-     *
-     * @param span minimum duration; a longer one compares clock rates more precisely
-     * @param maxPools maximum number of pools to keep of each severity; all are read
-     */
-    public ClusterInspector(ClusterClient cluster, Duration span, int maxPools) {
-        this.cluster = cluster;
-        this.span = span;
-        this.maxPools = maxPools;
-    }
+public record ClusterInspector(ClusterClient cluster, Duration span, int maxPools) {
 
     /**
      * Collects the data.

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Notifier that tells the operator when the set of problems has changed. A file has the set that was last delivered. */
-final class ProblemNotifier {
+record ProblemNotifier(Path stateFile, ReportDelivery delivery, Time time) {
 
     /** Longer than an election or a handover takes. */
     private static final Duration PAUSE = Duration.ofSeconds(15);
@@ -45,16 +45,6 @@ final class ProblemNotifier {
     /** Way to the operator. */
     interface ReportDelivery {
         void deliver(DoctorReport report) throws IOException, InterruptedException;
-    }
-
-    private final Path stateFile;
-    private final ReportDelivery delivery;
-    private final Time time;
-
-    ProblemNotifier(Path stateFile, ReportDelivery delivery, Time time) {
-        this.stateFile = stateFile;
-        this.delivery = delivery;
-        this.time = time;
     }
 
     /**

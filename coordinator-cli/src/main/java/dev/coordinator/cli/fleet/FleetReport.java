@@ -25,19 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Output of a {@link FleetCommand}: its steps, the primaries of each host, and the exit status. */
-final class FleetReport {
-
-    private final CommandContext context;
-    private final String label;
-    private final Optional<String> instancesHeading;
-    private final List<PoolMembers> before;
-
-    FleetReport(CommandContext context, String label, Optional<String> instancesHeading, List<PoolMembers> before) {
-        this.context = context;
-        this.label = label;
-        this.instancesHeading = instancesHeading;
-        this.before = before;
-    }
+record FleetReport(CommandContext context, String label, Optional<String> instancesHeading, List<PoolMembers> before) {
 
     /** Prints a dry run, and returns the status that the real run would have. */
     ExitStatus printPlan(List<PoolStep> plan) {

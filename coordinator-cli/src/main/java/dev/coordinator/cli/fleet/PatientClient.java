@@ -24,20 +24,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Client for requests that are safe to repeat. It outlasts a change of the leader, and an overloaded node. */
-final class PatientClient {
+record PatientClient(ClusterClient cluster, CancellationSignal stop) {
 
     /** A request is repeated for this multiple of {@code --timeout}. */
     private static final int TIMEOUTS = 6;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
-
-    private final ClusterClient cluster;
-    private final CancellationSignal stop;
-
-    PatientClient(ClusterClient cluster, CancellationSignal stop) {
-        this.cluster = cluster;
-        this.stop = stop;
-    }
 
     /** Reads a pool; empty if it doesn't exist. */
     Optional<Pool> find(String pool) {

@@ -112,7 +112,7 @@ final class PoolsFile implements YamlParser.Mistakes {
 
     private void readPool(YamlNode.MappingEntry pool) {
         try {
-            Member unused = Member.of(pool.name(), "any");
+            Member _ = Member.of(pool.name(), "any");
         } catch (IllegalArgumentException invalid) {
             addAt(pool.location(), String.valueOf(invalid.getMessage()));
         }

@@ -208,7 +208,7 @@ final class PrimaryMove {
 
     /** The task runs on a thread of its own, because it may block on the output. */
     private void schedule(Duration delay, Runnable task) {
-        Future<?> unused = context.time().schedule(delay, () -> {
+        Future<?> _ = context.time().schedule(delay, () -> {
             Thread thread = new Thread(task, "coordctl-move");
             thread.setDaemon(true);
             thread.start();

@@ -80,15 +80,9 @@ public final class PoolSetCommand extends CliCommand {
             try {
                 return set(cluster, settings);
             } catch (StatusRuntimeException rejection) {
-                return set(
-                        cluster,
-                        FittingInterval.addTo(
-                                        settings,
-                                        rejection,
-                                        () -> before(cluster),
-                                        () -> update(cluster, PoolSettings.getDefaultInstance(), true)
-                                                .getSettings())
-                                .orElseThrow(() -> rejection));
+                Optional<PoolSettings> fitting =
+                        FittingInterval.addTo(settings, rejection, () -> before(cluster), () -> defaults(cluster));
+                return set(cluster, fitting.orElseThrow(() -> rejection));
             }
         }
     }
@@ -115,6 +109,10 @@ public final class PoolSetCommand extends CliCommand {
         return validateOnly
                 ? cluster.read(PoolServiceGrpc.getUpdatePoolSettingsMethod(), request)
                 : cluster.write(PoolServiceGrpc.getUpdatePoolSettingsMethod(), request);
+    }
+
+    private PoolSettings defaults(ClusterClient cluster) {
+        return update(cluster, PoolSettings.getDefaultInstance(), true).getSettings();
     }
 
     private int dryRun(ClusterClient cluster, PoolSettings settings) {
@@ -146,10 +144,8 @@ public final class PoolSetCommand extends CliCommand {
 
     private SettingsPreview preview(ClusterClient cluster, UpdatePoolSettingsResponse validated) {
         Optional<Pool> before = before(cluster);
-        PoolSettings unset = before.isPresent()
-                ? PoolSettings.getDefaultInstance()
-                : update(cluster, PoolSettings.getDefaultInstance(), true).getSettings();
-        return new SettingsPreview(before, unset, validated.getSettings());
+        PoolSettings now = before.map(Pool::getSettings).orElseGet(() -> defaults(cluster));
+        return new SettingsPreview(before, now, validated.getSettings());
     }
 
     private Optional<Pool> before(ClusterClient cluster) {
@@ -298,23 +294,14 @@ public final class PoolSetCommand extends CliCommand {
         }
     }
 
-    /** Preview of a settings change: old and new values, and the consequences. */
-    static final class SettingsPreview {
-
-        private final Optional<Pool> before;
-        private final PoolSettings now;
-        private final PoolSettings then;
-
-        /**
-         * @param before the current pool; empty if it doesn't exist yet
-         * @param unset the default settings
-         * @param then the new settings
-         */
-        SettingsPreview(Optional<Pool> before, PoolSettings unset, PoolSettings then) {
-            this.before = before;
-            this.now = before.map(Pool::getSettings).orElse(unset);
-            this.then = then;
-        }
+    /**
+     * Preview of a settings change: old and new values, and the consequences.
+     *
+     * @param before the current pool; empty if it doesn't exist yet
+     * @param now its settings, or else the defaults
+     * @param then the new settings
+     */
+    record SettingsPreview(Optional<Pool> before, PoolSettings now, PoolSettings then) {
 
         /** Table of the settings that change, including those that depend on another setting. */
         Table changes() {

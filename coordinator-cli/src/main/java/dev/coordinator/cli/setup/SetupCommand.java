@@ -147,10 +147,10 @@ public final class SetupCommand extends CliCommand {
                 return preview(folder, plan(folder)).code();
             }
             if (!folder.hasInventory()) {
-                SetupPlan unused = plan(folder); // A mistake must leave no folder and no lock behind.
+                SetupPlan _ = plan(folder); // A mistake must leave no folder and no lock behind.
             }
-            try (Closeable unused = FolderLock.acquire(path, context.time(), context::printNotice);
-                    Closeable unusedOwnership = FolderOwnership.keep(path)) {
+            try (Closeable _ = FolderLock.acquire(path, context.time(), context::printNotice);
+                    Closeable _ = FolderOwnership.keep(path)) {
                 folder.excludeFromGitIfNew();
                 return apply(folder, plan(folder)).code();
             }
@@ -388,7 +388,7 @@ public final class SetupCommand extends CliCommand {
         if (isDue(folder, CaStep.SWITCH) && folder.caReplacement().isSwitching()) {
             return true; // The folder's certificates are half replaced. The nodes still check the finished revision.
         }
-        CertificateAuthority unused = folder.signer(context.time().instant());
+        CertificateAuthority _ = folder.signer(context.time().instant());
         if (!isDue(folder, CaStep.SWITCH) && !isDue(folder, CaStep.FINISH)) {
             return true;
         }

@@ -282,7 +282,7 @@ final class SetupFolder {
 
     /** @throws IOException if the CA could issue no certificate */
     void requireIssuer(Instant now) throws IOException {
-        CertificateAuthority unused = pki.validAuthority(now);
+        CertificateAuthority _ = pki.validAuthority(now);
     }
 
     /** The CA that signs revisions. If the old one's key is lost, that is its successor. */

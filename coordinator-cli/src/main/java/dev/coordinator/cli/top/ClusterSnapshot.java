@@ -58,11 +58,11 @@ record ClusterSnapshot(
 
         /** The pools that match the filter, in the selected order, extrapolated to the present. */
         List<Pool> visible(ViewState view, TimePoint now) {
-            Comparator<Pool> order = view.sortOrder().comparator();
+            Comparator<Pool> order = view.query().sortOrder().comparator();
             return pools.stream()
-                    .filter(pool -> matches(pool, view.filter().toLowerCase(Locale.ROOT)))
+                    .filter(pool -> matches(pool, view.query().filter().toLowerCase(Locale.ROOT)))
                     .map(pool -> dataSource.extrapolate(pool, now))
-                    .sorted(view.reversed() ? order.reversed() : order)
+                    .sorted(view.query().reversed() ? order.reversed() : order)
                     .toList();
         }
 

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.top.KeyReader.KeyPress;
+import dev.coordinator.cli.top.ViewState.InputMode;
 import java.util.List;
 
 /** Key bindings: the new view state after a key press. */
@@ -17,27 +18,25 @@ final class KeyBindings {
      */
     static ViewState handle(ViewState view, KeyPress key, List<String> names, int page, int lines) {
         if (key.kind() == KeyPress.KeyType.TERMINAL_CLOSED) {
-            return view.quit();
+            return view.in(InputMode.DONE);
         }
-        if (view.help()) {
-            return isText(key, "q") ? view.quit() : view.withHelp(false);
-        }
-        if (view.typing()) {
-            return typed(view, key);
-        }
-        return view.opened().isEmpty() ? inList(view, key, names, page) : inPool(view, key, page, lines);
+        return switch (view.mode()) {
+            case BROWSING -> view.opened().isEmpty() ? inList(view, key, names, page) : inPool(view, key, page, lines);
+            case TYPING -> typed(view, key);
+            case HELP -> view.in(key.equals(KeyPress.text("q")) ? InputMode.DONE : InputMode.BROWSING);
+            case DONE -> view;
+        };
     }
 
     private static ViewState typed(ViewState view, KeyPress key) {
-        String filter = view.filter();
+        String filter = view.query().filter();
         return switch (key.kind()) {
-            case ENTER -> view.withFilter(filter, false);
-            case ESCAPE -> view.withFilter("", false);
+            case ENTER -> view.in(InputMode.BROWSING);
+            case ESCAPE -> view.filteredBy("").in(InputMode.BROWSING);
             case BACKSPACE ->
-                view.withFilter(
-                        filter.isEmpty() ? "" : filter.substring(0, filter.offsetByCodePoints(filter.length(), -1)),
-                        true);
-            case TEXT -> filter.length() < MAX_FILTER_LENGTH ? view.withFilter(filter + key.text(), true) : view;
+                view.filteredBy(
+                        filter.isEmpty() ? "" : filter.substring(0, filter.offsetByCodePoints(filter.length(), -1)));
+            case TEXT -> filter.length() < MAX_FILTER_LENGTH ? view.filteredBy(filter + key.text()) : view;
             default -> view;
         };
     }
@@ -49,10 +48,10 @@ final class KeyBindings {
             case DOWN -> select(view, names, at + 1);
             case PAGE_UP -> select(view, names, at - page);
             case PAGE_DOWN -> select(view, names, at + page);
-            case HOME -> view.withSelection("");
+            case HOME -> view.select("");
             case END -> select(view, names, names.size() - 1);
             case ENTER -> names.isEmpty() ? view : view.openPool(names.get(at));
-            case ESCAPE -> view.filter().isEmpty() ? view : view.withFilter("", false);
+            case ESCAPE -> view.query().filter().isEmpty() ? view : view.filteredBy("");
             case BACKSPACE, TERMINAL_CLOSED -> view;
             case TEXT -> command(view, key);
         };
@@ -62,18 +61,16 @@ final class KeyBindings {
      * If the first pool is selected, the selection stays on the first position, even if another pool moves there.
      */
     private static ViewState select(ViewState view, List<String> names, int at) {
-        return at <= 0 || names.isEmpty()
-                ? view.withSelection("")
-                : view.withSelection(names.get(Math.min(at, names.size() - 1)));
+        return at <= 0 || names.isEmpty() ? view.select("") : view.select(names.get(Math.min(at, names.size() - 1)));
     }
 
     private static ViewState command(ViewState view, KeyPress key) {
         return switch (key.text()) {
-            case "q" -> view.quit();
-            case "?", "h" -> view.withHelp(true);
-            case "/" -> view.withFilter(view.filter(), true);
-            case "s" -> view.withOrder(view.sortOrder().next(), false);
-            case "r" -> view.withOrder(view.sortOrder(), !view.reversed());
+            case "q" -> view.in(InputMode.DONE);
+            case "?", "h" -> view.in(InputMode.HELP);
+            case "/" -> view.select("").in(InputMode.TYPING);
+            case "s" -> view.sortedBy(view.query().sortOrder().next(), false);
+            case "r" -> view.sortedBy(view.query().sortOrder(), !view.query().reversed());
             default -> view;
         };
     }
@@ -88,18 +85,14 @@ final class KeyBindings {
             case PAGE_DOWN -> view.scrolledTo(Math.min(last, at + page));
             case HOME -> view.scrolledTo(0);
             case END -> view.scrolledTo(last);
-            case ESCAPE, BACKSPACE, ENTER -> view.closePool();
+            case ESCAPE, BACKSPACE, ENTER -> view.select(view.selected());
             case TEXT ->
                 switch (key.text()) {
-                    case "q" -> view.closePool();
-                    case "?", "h" -> view.withHelp(true);
+                    case "q" -> view.select(view.selected());
+                    case "?", "h" -> view.in(InputMode.HELP);
                     default -> view;
                 };
             case TERMINAL_CLOSED -> view;
         };
-    }
-
-    private static boolean isText(KeyPress key, String text) {
-        return key.kind() == KeyPress.KeyType.TEXT && key.text().equals(text);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * <p>JLine's {@code BindingReader} isn't used, because it would report the rest of an unknown sequence as typed text.
  */
-final class KeyReader {
+record KeyReader(CharacterSource characters) {
 
     /** Characters from a terminal. */
     interface CharacterSource {
@@ -29,12 +29,6 @@ final class KeyReader {
     private static final char ESC = '\u001b';
     private static final long SEQUENCE_MILLIS = 100;
     private static final int MAX_SEQUENCE_LENGTH = 32;
-
-    private final CharacterSource characters;
-
-    KeyReader(CharacterSource characters) {
-        this.characters = characters;
-    }
 
     /** The next key; empty if none arrived in time, or if it is unknown. */
     Optional<KeyPress> next(Duration timeout) throws IOException {

@@ -42,11 +42,13 @@ record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Screen
     private String which() {
         String read = (listing.truncated() ? "the first " : "")
                 + Formats.count(listing.pools().size(), "pool");
-        return view.filter().isEmpty() ? read : rows.size() + " of " + read + " with '" + view.filter() + "'";
+        return view.query().filter().isEmpty()
+                ? read
+                : rows.size() + " of " + read + " with '" + view.query().filter() + "'";
     }
 
     private String order() {
-        return view.sortOrder().label() + (view.reversed() ? ", reversed" : "");
+        return view.query().sortOrder().label() + (view.query().reversed() ? ", reversed" : "");
     }
 
     /** The headings and the page that contains the selected pool. */

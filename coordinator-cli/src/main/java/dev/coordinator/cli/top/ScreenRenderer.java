@@ -3,6 +3,7 @@ package dev.coordinator.cli.top;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
+import dev.coordinator.cli.top.ViewState.InputMode;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.command.text.Style;
 import dev.coordinator.command.text.TextLayout;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /** Renderer of the screen: header, list of pools or one pool, and the keys in the last line. */
-final class ScreenRenderer {
+record ScreenRenderer(ZoneId zone) {
 
     private static final String ORDER = "Pools with problems are listed first, the most urgent ones at the top.";
 
@@ -34,15 +35,9 @@ final class ScreenRenderer {
 
     private static final int KEY_WIDTH = "Up, Down, PgUp, PgDn   ".length();
 
-    private final ZoneId zone;
-
-    ScreenRenderer(ZoneId zone) {
-        this.zone = zone;
-    }
-
     /** Renders lines that fit on the screen. */
     Frame render(ClusterSnapshot snapshot, ViewState view, TimePoint now, ScreenSize size) {
-        if (view.help()) {
+        if (view.mode() == InputMode.HELP) {
             return help(size);
         }
         return view.opened().isEmpty() ? list(snapshot, view, now, size) : pool(snapshot, view, now, size);
@@ -92,8 +87,8 @@ final class ScreenRenderer {
     }
 
     private static String footer(ViewState view, ScreenSize size) {
-        return view.typing()
-                ? size.line(Style.HEADING, "Filter: " + view.filter() + "_  Enter apply  Esc clear")
+        return view.mode() == InputMode.TYPING
+                ? size.line(Style.HEADING, "Filter: " + view.query().filter() + "_  Enter apply  Esc clear")
                 : size.line(Style.HEADING, "? help  q quit  Enter open  / filter  s sort  r reverse");
     }
 

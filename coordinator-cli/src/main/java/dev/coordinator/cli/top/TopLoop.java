@@ -4,14 +4,20 @@ import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
 import dev.coordinator.cli.top.ScreenRenderer.Frame;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
+import dev.coordinator.cli.top.ViewState.InputMode;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Main loop: draws the latest snapshot and handles keys until the user quits. */
-final class TopLoop {
+/**
+ * Main loop: draws the latest snapshot and handles keys until the user quits.
+ *
+ * @param clusterSnapshots returns the latest snapshot for the open pool, or for the list if the name is empty
+ */
+record TopLoop(
+        Time time, TerminalScreen screen, ScreenRenderer renderer, Function<String, ClusterSnapshot> clusterSnapshots) {
 
     /** Maximum wait for a key; new data and a new screen size are displayed within this time. */
     private static final Duration KEY_TIMEOUT = Duration.ofMillis(200);
@@ -19,26 +25,9 @@ final class TopLoop {
     /** Remaining times are updated at least this often. */
     private static final long REDRAW_MILLIS = 1000;
 
-    private final TerminalScreen screen;
-    private final ScreenRenderer renderer;
-    private final Function<String, ClusterSnapshot> clusterSnapshots;
-    private final Time time;
-
-    /** @param clusterSnapshots returns the latest snapshot for the open pool, or for the list if the name is empty */
-    TopLoop(
-            Time time,
-            TerminalScreen screen,
-            ScreenRenderer renderer,
-            Function<String, ClusterSnapshot> clusterSnapshots) {
-        this.screen = screen;
-        this.renderer = renderer;
-        this.clusterSnapshots = clusterSnapshots;
-        this.time = time;
-    }
-
     void run(ViewState first) {
         ViewState view = first;
-        while (!view.isDone()) {
+        while (view.mode() != InputMode.DONE) {
             ClusterSnapshot snapshot = clusterSnapshots.apply(view.opened());
             ScreenSize size = screen.size();
             TimePoint now = TimePoint.now(time);

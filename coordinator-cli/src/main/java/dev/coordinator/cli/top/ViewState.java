@@ -7,59 +7,51 @@ import java.util.Comparator;
 /**
  * State of the view that the user controls with keys.
  *
- * @param help whether the help is shown
  * @param opened the pool that is open; empty if the list is shown
  * @param scroll number of lines of the open pool above the screen
  * @param selected the pool that Enter opens; empty for the first one of the list
- * @param filter part of the names of pools or primaries; empty for all pools
- * @param typing whether the filter is being edited
- * @param isDone whether the user has quit
  */
-record ViewState(
-        boolean help,
-        String opened,
-        int scroll,
-        String selected,
-        String filter,
-        boolean typing,
-        SortOrder sortOrder,
-        boolean reversed,
-        boolean isDone) {
+record ViewState(InputMode mode, String opened, int scroll, String selected, PoolQuery query) {
 
-    static ViewState first(SortOrder sortOrder) {
-        return new ViewState(false, "", 0, "", "", false, sortOrder, false, false);
+    enum InputMode {
+        BROWSING,
+        /** The filter is being edited. */
+        TYPING,
+        HELP,
+        /** The user has quit. */
+        DONE
     }
 
-    ViewState withHelp(boolean shown) {
-        return new ViewState(shown, opened, scroll, selected, filter, typing, sortOrder, reversed, isDone);
+    /** @param filter part of the names of pools or primaries; empty for all pools */
+    record PoolQuery(String filter, SortOrder sortOrder, boolean reversed) {}
+
+    static ViewState first(SortOrder sortOrder) {
+        return new ViewState(InputMode.BROWSING, "", 0, "", new PoolQuery("", sortOrder, false));
+    }
+
+    ViewState in(InputMode next) {
+        return new ViewState(next, opened, scroll, selected, query);
     }
 
     ViewState openPool(String pool) {
-        return new ViewState(help, pool, 0, pool, filter, typing, sortOrder, reversed, isDone);
-    }
-
-    ViewState closePool() {
-        return new ViewState(help, "", 0, selected, filter, typing, sortOrder, reversed, isDone);
+        return new ViewState(mode, pool, 0, pool, query);
     }
 
     ViewState scrolledTo(int line) {
-        return new ViewState(help, opened, Math.max(0, line), selected, filter, typing, sortOrder, reversed, isDone);
+        return new ViewState(mode, opened, Math.max(0, line), selected, query);
     }
 
-    ViewState withSelection(String pool) {
-        return new ViewState(help, opened, scroll, pool, filter, typing, sortOrder, reversed, isDone);
+    /** Shows the list, with this pool selected. */
+    ViewState select(String pool) {
+        return new ViewState(mode, "", 0, pool, query);
     }
 
-    ViewState withFilter(String text, boolean stillTyping) {
-        return new ViewState(help, opened, scroll, "", text, stillTyping, sortOrder, reversed, isDone);
+    ViewState sortedBy(SortOrder sortOrder, boolean reversed) {
+        return new ViewState(mode, "", 0, "", new PoolQuery(query.filter(), sortOrder, reversed));
     }
 
-    ViewState withOrder(SortOrder by, boolean backwards) {
-        return new ViewState(help, opened, scroll, "", filter, typing, by, backwards, isDone);
-    }
-
-    ViewState quit() {
-        return new ViewState(help, opened, scroll, selected, filter, typing, sortOrder, reversed, true);
+    ViewState filteredBy(String filter) {
+        return new ViewState(mode, "", 0, "", new PoolQuery(filter, query.sortOrder(), query.reversed()));
     }
 
     /** Sort order of the list of pools. The constants are the values of {@code --sort}. */

@@ -82,6 +82,7 @@ class BenchReportTest {
                 Duration.ofSeconds(10),
                 latencyRecorder,
                 NodeUsage.between(before, after),
-                Duration.ofMillis(700));
+                Duration.ofMillis(700),
+                List.of());
     }
 }

@@ -49,12 +49,10 @@ class SimulatedInstanceTest {
                 .setReason(RoleReason.ROLE_REASON_PROVE_INCARNATION)
                 .setNonce(5)
                 .build());
-        assertThat(simulatedInstance.isChallenged()).isTrue();
         assertThat(simulatedInstance.request(1).getCheckIn().getNonce()).isEqualTo(5);
 
         simulatedInstance.applyResponse(answer(Role.ROLE_STANDBY, 0));
-        assertThat(simulatedInstance.isChallenged()).isFalse();
-        assertThat(simulatedInstance.hasHandle()).isTrue();
+        assertThat(simulatedInstance.request(2).hasRenewal()).isTrue();
         assertThat(simulatedInstance.checkIn().getNonce()).isZero();
     }
 

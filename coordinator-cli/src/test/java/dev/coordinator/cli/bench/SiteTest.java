@@ -103,12 +103,7 @@ final class SiteTest {
         return new Site(
                 time,
                 channel.eventLoop(),
-                "pool-",
-                9,
-                3,
-                connector,
-                Duration.ZERO,
-                Duration.ofHours(1),
-                ConnectTurns.USUAL);
+                new Site.SitePlan("pool-", 9, 3, Duration.ZERO, Duration.ofHours(1), ConnectTurns.USUAL),
+                connector);
     }
 }

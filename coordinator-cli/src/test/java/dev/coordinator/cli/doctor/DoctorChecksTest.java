@@ -169,7 +169,7 @@ class DoctorChecksTest {
     }
 
     private static NodeView former(int number) {
-        return NodeView.unknownEndpoint("n" + number + ":7400", REFUSED);
+        return NodeView.unlisted(NodeView.AddressKind.UNKNOWN_ENDPOINT, "n" + number + ":7400", REFUSED);
     }
 
     @Test

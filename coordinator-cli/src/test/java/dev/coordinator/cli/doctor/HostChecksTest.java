@@ -55,7 +55,7 @@ final class HostChecksTest {
     /** Nodes n1, n2 and so on, with these write latencies. */
     private static InspectionData disks(LogWrites... writes) {
         List<NodeView> nodes = IntStream.range(0, writes.length)
-                .mapToObj(number -> NodeView.responding(
+                .mapToObj(number -> NodeViews.responding(
                         StatusResponse.newBuilder()
                                 .setNodeId("n" + (number + 1))
                                 .setLogWrites(writes[number])

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Status of three nodes, as samples. */
-final class NodeViews {
+public final class NodeViews {
 
     private NodeViews() {}
 
     static List<NodeView> nodes(Object... nodes) {
         return Stream.of(nodes)
                 .map(node -> node instanceof StatusResponse.Builder status
-                        ? NodeView.responding(status.build(), status.getNodeId() + ":7400")
+                        ? responding(status.build(), status.getNodeId() + ":7400")
                         : (NodeView) node)
                 .toList();
     }
@@ -33,8 +33,21 @@ final class NodeViews {
         return NodeView.responding(status, status.getNodeId() + ":7400", Optional.empty());
     }
 
+    /** A node that the cluster lists. */
+    public static NodeView responding(StatusResponse status, String apiAddress) {
+        Node own = Node.newBuilder()
+                .setNodeId(status.getNodeId())
+                .setApiAddress(apiAddress)
+                .build();
+        return NodeView.responding(status, apiAddress, Optional.of(own));
+    }
+
+    public static NodeView unreachable(String nodeId, String apiAddress, FailureReason failure) {
+        return NodeView.unreachable(nodeId, apiAddress, Optional.empty(), failure);
+    }
+
     static NodeView silent(String id, FailureReason failure) {
-        return NodeView.unreachable(id, id + ":7400", failure);
+        return unreachable(id, id + ":7400", failure);
     }
 
     static StatusResponse.Builder status(String id) {

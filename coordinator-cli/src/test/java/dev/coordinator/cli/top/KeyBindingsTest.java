@@ -3,6 +3,7 @@ package dev.coordinator.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.top.KeyReader.KeyPress;
+import dev.coordinator.cli.top.ViewState.InputMode;
 import dev.coordinator.cli.top.ViewState.SortOrder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class KeyBindingsTest {
         type("q");
         assertThat(viewState.opened()).isEmpty();
         assertThat(viewState.selected()).isEqualTo("c");
-        assertThat(viewState.isDone()).isFalse();
+        assertThat(viewState.mode()).isNotEqualTo(InputMode.DONE);
     }
 
     @Test
@@ -66,18 +67,18 @@ class KeyBindingsTest {
         type("q");
         type("x");
         press(KeyPress.KeyType.BACKSPACE);
-        assertThat(viewState.filter()).isEqualTo("q");
-        assertThat(viewState.typing()).isTrue();
+        assertThat(viewState.query().filter()).isEqualTo("q");
+        assertThat(viewState.mode()).isEqualTo(InputMode.TYPING);
         press(KeyPress.KeyType.ENTER);
-        assertThat(viewState.typing()).isFalse();
-        assertThat(viewState.filter()).isEqualTo("q");
+        assertThat(viewState.mode()).isNotEqualTo(InputMode.TYPING);
+        assertThat(viewState.query().filter()).isEqualTo("q");
         press(KeyPress.KeyType.ESCAPE);
-        assertThat(viewState.filter()).isEmpty();
+        assertThat(viewState.query().filter()).isEmpty();
         type("/");
         type("z");
         press(KeyPress.KeyType.ESCAPE);
-        assertThat(viewState.filter()).isEmpty();
-        assertThat(viewState.typing()).isFalse();
+        assertThat(viewState.query().filter()).isEmpty();
+        assertThat(viewState.mode()).isNotEqualTo(InputMode.TYPING);
     }
 
     @Test
@@ -85,30 +86,30 @@ class KeyBindingsTest {
         for (SortOrder sortOrder : List.of(SortOrder.NAME, SortOrder.LEASE, SortOrder.CHANGE, SortOrder.TROUBLE)) {
             type("r");
             type("s");
-            assertThat(viewState.sortOrder()).isEqualTo(sortOrder);
-            assertThat(viewState.reversed()).isFalse();
+            assertThat(viewState.query().sortOrder()).isEqualTo(sortOrder);
+            assertThat(viewState.query().reversed()).isFalse();
         }
         type("r");
-        assertThat(viewState.reversed()).isTrue();
+        assertThat(viewState.query().reversed()).isTrue();
     }
 
     @Test
     void helpIsShownOverEveryView() {
         press(KeyPress.KeyType.ENTER);
         type("?");
-        assertThat(viewState.help()).isTrue();
+        assertThat(viewState.mode()).isEqualTo(InputMode.HELP);
         press(KeyPress.KeyType.DOWN);
-        assertThat(viewState.help()).isFalse();
+        assertThat(viewState.mode()).isNotEqualTo(InputMode.HELP);
         assertThat(viewState.opened()).isEqualTo("a");
     }
 
     @Test
     void quitAndAClosedTerminalEndTop() {
         press(KeyPress.KeyType.TERMINAL_CLOSED);
-        assertThat(viewState.isDone()).isTrue();
+        assertThat(viewState.mode()).isEqualTo(InputMode.DONE);
         viewState = ViewState.first(SortOrder.NAME);
         type("q");
-        assertThat(viewState.isDone()).isTrue();
+        assertThat(viewState.mode()).isEqualTo(InputMode.DONE);
     }
 
     @Test

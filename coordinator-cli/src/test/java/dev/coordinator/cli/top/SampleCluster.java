@@ -3,6 +3,7 @@ package dev.coordinator.cli.top;
 import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
+import dev.coordinator.cli.doctor.NodeViews;
 import dev.coordinator.cli.top.ClusterSnapshot.ApplyRates;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
@@ -44,10 +45,10 @@ final class SampleCluster {
 
     static List<NodeView> nodes() {
         return List.of(
-                NodeView.unreachable(
+                NodeViews.unreachable(
                         "n3", "10.1.0.3:7400", new FailureReason(ReasonKind.REFUSED, "connection refused")),
-                NodeView.responding(status("n1", NodeRole.NODE_ROLE_LEADER, 1200), "10.1.0.1:7400"),
-                NodeView.responding(status("n2", NodeRole.NODE_ROLE_FOLLOWER, 1190), "10.1.0.2:7400"));
+                NodeViews.responding(status("n1", NodeRole.NODE_ROLE_LEADER, 1200), "10.1.0.1:7400"),
+                NodeViews.responding(status("n2", NodeRole.NODE_ROLE_FOLLOWER, 1190), "10.1.0.2:7400"));
     }
 
     static StatusResponse status(String id, NodeRole role, long applied) {

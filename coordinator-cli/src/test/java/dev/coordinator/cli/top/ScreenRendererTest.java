@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.GoldenFiles;
 import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.cluster.NodeView;
+import dev.coordinator.cli.doctor.NodeViews;
 import dev.coordinator.cli.top.ClusterSnapshot.ApplyRates;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
+import dev.coordinator.cli.top.ViewState.InputMode;
 import dev.coordinator.cli.top.ViewState.SortOrder;
 import dev.coordinator.command.connection.FailureReason;
 import dev.coordinator.command.connection.FailureReason.ReasonKind;
@@ -35,7 +37,7 @@ class ScreenRendererTest {
     @Test
     void poolsAreSortedByTroubleAtAnyWidth() {
         for (int columns : List.of(40, 60, 80, 120)) {
-            golden.check("top", style(SampleCluster.reading(), LIST.withSelection("c-alone"), 1_500, columns, 24));
+            golden.check("top", style(SampleCluster.reading(), LIST.select("c-alone"), 1_500, columns, 24));
         }
     }
 
@@ -72,10 +74,10 @@ class ScreenRendererTest {
     @Test
     void withoutAQuorumStaleStateIsMarkedAndCountdownsStop() {
         List<NodeView> nodes = List.of(
-                NodeView.unreachable("n2", "10.1.0.2:7400", new FailureReason(ReasonKind.OTHER, "no answer in time")),
-                NodeView.unreachable(
+                NodeViews.unreachable("n2", "10.1.0.2:7400", new FailureReason(ReasonKind.OTHER, "no answer in time")),
+                NodeViews.unreachable(
                         "n3", "10.1.0.3:7400", new FailureReason(ReasonKind.REFUSED, "connection refused")),
-                NodeView.responding(SampleCluster.status("n1", NodeRole.NODE_ROLE_CANDIDATE, 1200), "10.1.0.1:7400"));
+                NodeViews.responding(SampleCluster.status("n1", NodeRole.NODE_ROLE_CANDIDATE, 1200), "10.1.0.1:7400"));
         DataSource dataSource = DataSource.stale(
                 "n1", SampleCluster.READ, "no quorum could be asked (n1: answers, but knows no leader)");
 
@@ -92,8 +94,8 @@ class ScreenRendererTest {
 
     @Test
     void whenNoNodeRespondsTheEarlierStateIsMarked() {
-        List<NodeView> nodes = List.of(
-                NodeView.unreachable("", "10.1.0.1:7400", new FailureReason(ReasonKind.REFUSED, "connection refused")));
+        List<NodeView> nodes = List.of(NodeViews.unreachable(
+                "", "10.1.0.1:7400", new FailureReason(ReasonKind.REFUSED, "connection refused")));
         DataSource dataSource = DataSource.current("n1", SampleCluster.READ).markStale("no node answers");
 
         golden.check(
@@ -123,21 +125,22 @@ class ScreenRendererTest {
 
     @Test
     void theFilterMatchesPoolsAndPrimaries() {
-        assertThat(names(LIST.withFilter("VACANT", false))).containsExactly("d-vacant");
-        assertThat(names(LIST.withFilter("app-1", false))).hasSize(4).doesNotContain("d-vacant");
-        golden.check("top", style(SampleCluster.reading(), LIST.withFilter("nothing", true), 0, 80, 24));
+        assertThat(names(LIST.filteredBy("VACANT"))).containsExactly("d-vacant");
+        assertThat(names(LIST.filteredBy("app-1"))).hasSize(4).doesNotContain("d-vacant");
+        golden.check(
+                "top", style(SampleCluster.reading(), LIST.filteredBy("nothing").in(InputMode.TYPING), 0, 80, 24));
     }
 
     @Test
     void poolsAreSortedAsChosen() {
         assertThat(names(LIST)).containsExactly("d-vacant", "e-silent", "c-alone", "b-paused", "f-old", "a-well");
-        assertThat(names(LIST.withOrder(SortOrder.NAME, true)))
+        assertThat(names(LIST.sortedBy(SortOrder.NAME, true)))
                 .startsWith("f-old")
                 .endsWith("a-well");
-        assertThat(names(LIST.withOrder(SortOrder.LEASE, false)))
+        assertThat(names(LIST.sortedBy(SortOrder.LEASE, false)))
                 .startsWith("e-silent")
                 .endsWith("f-old");
-        assertThat(names(LIST.withOrder(SortOrder.CHANGE, false)))
+        assertThat(names(LIST.sortedBy(SortOrder.CHANGE, false)))
                 .startsWith("a-well")
                 .endsWith("f-old");
     }
@@ -152,7 +155,7 @@ class ScreenRendererTest {
                 new PoolListing(pools, true, DataSource.current("n1", SampleCluster.READ)),
                 Optional.empty());
 
-        List<String> lines = style(clusterSnapshot, LIST.withSelection("pool-07777"), 0, 80, 24);
+        List<String> lines = style(clusterSnapshot, LIST.select("pool-07777"), 0, 80, 24);
 
         assertThat(lines).hasSize(24).anyMatch(line -> line.startsWith("> pool-07777"));
     }
@@ -163,7 +166,11 @@ class ScreenRendererTest {
                 SampleCluster.nodes(),
                 SampleCluster.listing(DataSource.current("n1", SampleCluster.READ)),
                 Optional.of(SampleCluster.detail(DataSource.current("n1", SampleCluster.READ))));
-        for (ViewState viewState : List.of(LIST, OPEN, LIST.withHelp(true), LIST.withFilter("x".repeat(90), true))) {
+        for (ViewState viewState : List.of(
+                LIST,
+                OPEN,
+                LIST.in(InputMode.HELP),
+                LIST.filteredBy("x".repeat(90)).in(InputMode.TYPING))) {
             for (int columns = 40; columns <= 200; columns += 7) {
                 for (int rows = 1; rows <= 50; rows += 3) {
                     List<String> lines = style(clusterSnapshot, viewState, 1_500, columns, rows);
@@ -225,7 +232,7 @@ class ScreenRendererTest {
     }
 
     private static NodeView node(long applied, long checkIns, long uptime) {
-        return NodeView.responding(
+        return NodeViews.responding(
                 SampleCluster.status("n1", NodeRole.NODE_ROLE_LEADER, applied).toBuilder()
                         .setCheckInsApplied(checkIns)
                         .setUptimeMs(uptime)

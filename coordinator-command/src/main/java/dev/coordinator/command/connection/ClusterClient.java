@@ -199,7 +199,7 @@ public final class ClusterClient implements AutoCloseable {
      * @throws ClusterUnavailableException when no endpoint sends all of it
      */
     public <Q, A> void readStream(MethodDescriptor<Q, A> method, Q request, Supplier<Consumer<A>> begin) {
-        tryEach(endpointsByLastResponse(), RequestKind.READ, (endpoint, unused) -> {
+        tryEach(endpointsByLastResponse(), RequestKind.READ, (endpoint, _) -> {
             Consumer<A> consumer = begin.get();
             try {
                 openStream(endpoint, method, request).forEachRemaining(consumer);
@@ -307,11 +307,16 @@ public final class ClusterClient implements AutoCloseable {
                         time, absent, NodeConnection.openChannel(absent, credentials, token, group())));
     }
 
+    /** Creates event loops for {@link #openChannel}. Their threads don't keep the process alive. */
+    public static EventLoopGroup newEventLoops(String name, int threads) {
+        return new MultiThreadIoEventLoopGroup(
+                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+    }
+
     /** Event loop of all connections. Thread-safe, as {@link #openAnonymousChannel} is. */
     private synchronized EventLoopGroup group() {
         if (group == null) {
-            group = new MultiThreadIoEventLoopGroup(
-                    1, new DefaultThreadFactory("coordctl-network", true), NioIoHandler.newFactory());
+            group = newEventLoops("coordctl-network", 1);
         }
         return group;
     }

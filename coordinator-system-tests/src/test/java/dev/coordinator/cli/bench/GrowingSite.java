@@ -78,15 +78,16 @@ final class GrowingSite {
     private InstanceCounts growTo(int size) {
         int earlier = instances;
         if (size > earlier) {
-            steps.add(new Site(
+            steps.add(Site.start(
                     Time.system(),
-                    "site-" + size + "-",
-                    size - earlier,
-                    ContenderNodes.COUNT,
-                    (instance, node, loop, listener) -> connector.connect(earlier + instance, node, loop, listener),
-                    RAMP,
-                    AS_ASKED,
-                    ConnectTurns.USUAL));
+                    new Site.SitePlan(
+                            "site-" + size + "-",
+                            size - earlier,
+                            ContenderNodes.COUNT,
+                            RAMP,
+                            AS_ASKED,
+                            ConnectTurns.USUAL),
+                    (instance, node, loop, listener) -> connector.connect(earlier + instance, node, loop, listener)));
             instances = size;
         }
         return count();

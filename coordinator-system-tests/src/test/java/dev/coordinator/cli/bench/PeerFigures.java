@@ -122,7 +122,7 @@ final class PeerFigures {
                     "coordinator",
                     inFlight,
                     checkIns(CallStyle.unary, NodeSelection.leader),
-                    simulatedInstance -> !simulatedInstance.isChallenged());
+                    simulatedInstance -> simulatedInstance.lastResponse().getNonce() == 0);
             ratios("a call for each", inFlight, checkIns, renewals, echoes);
         }
     }

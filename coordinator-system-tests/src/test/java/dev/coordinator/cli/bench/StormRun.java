@@ -110,7 +110,10 @@ final class StormRun {
             attemptNanos.putIfAbsent(instance, System.nanoTime());
             return clients.connect(instance, node, loop, listener);
         };
-        return new Site(Time.system(), prefix, count, ContenderNodes.COUNT, recording, ramp, AS_ASKED, maxConnecting);
+        return Site.start(
+                Time.system(),
+                new Site.SitePlan(prefix, count, ContenderNodes.COUNT, ramp, AS_ASKED, maxConnecting),
+                recording);
     }
 
     private static void awaitServed(Site site, int count) {
