@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -65,7 +64,10 @@ final class HelpLayout {
         for (CommandTopic topic : CommandTopic.values()) {
             Map<String, Help> commands = new LinkedHashMap<>();
             for (String name : topic.commands()) {
-                Optional.ofNullable(help.subcommands().get(name)).ifPresent(command -> commands.put(name, command));
+                Help command = help.subcommands().get(name);
+                if (command != null) {
+                    commands.put(name, command);
+                }
             }
             text.append(String.format("%n%s%n", topic.heading())).append(help.commandList(commands));
         }

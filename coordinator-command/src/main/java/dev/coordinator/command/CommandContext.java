@@ -80,10 +80,11 @@ public final class CommandContext {
     /** Default directory for state that outlives the process; empty if the user has no home directory. */
     public Optional<Path> stateDirectory() {
         String state = environmentVariable("XDG_STATE_HOME");
-        Optional<Path> base = state.isEmpty()
-                ? Optional.of(environment.home()).filter(Path::isAbsolute).map(home -> home.resolve(".local/state"))
-                : Optional.of(Path.of(state));
-        return base.map(directory -> directory.resolve("coordctl"));
+        if (!state.isEmpty()) {
+            return Optional.of(Path.of(state, "coordctl"));
+        }
+        Path home = environment.home();
+        return home.isAbsolute() ? Optional.of(home.resolve(".local/state/coordctl")) : Optional.empty();
     }
 
     /** Returns a client for the cluster; it connects on first use. The caller closes it. */

@@ -13,7 +13,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,22 +25,23 @@ public record ErrorReporter(CommandContext context) {
         if (context.debug()) {
             context.printDiagnostic(Throwables.getStackTraceAsString(failure));
         }
-        if (failure instanceof UsageException) {
-            context.printError(String.valueOf(failure.getMessage()));
-            return ExitStatus.USAGE;
-        } else if (failure instanceof UnsupportedSystemException) {
-            context.printError(String.valueOf(failure.getMessage()));
-            return ExitStatus.FAILED;
-        } else if (failure instanceof ClusterUnavailableException clusterUnavailableException) {
-            return reportUnavailable(clusterUnavailableException);
-        } else if (failure instanceof OutcomeUnknownException unknown) {
-            return reportOutcomeUnknown(unknown);
-        } else if (failure instanceof StatusRuntimeException rejection) {
-            return reportRejection(rejection);
-        }
-        context.printError("Internal error: " + failure
-                + ". This is a bug in coordctl: run the command again with --debug, and report the output.");
-        return ExitStatus.FAILED;
+        return switch (failure) {
+            case UsageException _ -> report(String.valueOf(failure.getMessage()), ExitStatus.USAGE);
+            case UnsupportedSystemException _ -> report(String.valueOf(failure.getMessage()), ExitStatus.FAILED);
+            case ClusterUnavailableException unavailable -> reportUnavailable(unavailable);
+            case OutcomeUnknownException unknown -> reportOutcomeUnknown(unknown);
+            case StatusRuntimeException rejection -> reportRejection(rejection);
+            default ->
+                report(
+                        "Internal error: " + failure
+                                + ". This is a bug in coordctl: run the command again with --debug, and report the output.",
+                        ExitStatus.FAILED);
+        };
+    }
+
+    private ExitStatus report(String message, ExitStatus status) {
+        context.printError(message);
+        return status;
     }
 
     private ExitStatus reportUnavailable(ClusterUnavailableException failure) {
@@ -55,17 +55,16 @@ public record ErrorReporter(CommandContext context) {
                     "Nothing was changed: only the leader of the cluster can do this, and it could not be reached.");
             printAttempts(failure.attempts());
             context.printDiagnostic("'coordctl status' shows which node is the leader. Then try again.");
-        } else if (!failure.attempts().isEmpty() && failure.attempts().stream().allMatch(FailedAttempt::isTlsFailure)) {
-            context.printError("No node responded (endpoints from " + context.endpointsSource() + ").");
-            printAttempts(failure.attempts());
-            context.printDiagnostic("Check --ca, --cert and --key, and the endpoints; see docs/operate/tls.md.");
-            ConnectionAdvice.print(context);
         } else {
+            boolean isTls =
+                    !failure.attempts().isEmpty() && failure.attempts().stream().allMatch(FailedAttempt::isTlsFailure);
             context.printError("No node responded (endpoints from " + context.endpointsSource() + ").");
             printAttempts(failure.attempts());
             context.printDiagnostic(
-                    "Check that the nodes are running, and that --endpoints HOST:PORT,... or COORDCTL_ENDPOINTS"
-                            + " names them.");
+                    isTls
+                            ? "Check --ca, --cert and --key, and the endpoints; see docs/operate/tls.md."
+                            : "Check that the nodes are running, and that --endpoints HOST:PORT,... or COORDCTL_ENDPOINTS"
+                                    + " names them.");
             ConnectionAdvice.print(context);
         }
         return ExitStatus.UNAVAILABLE;
@@ -100,7 +99,10 @@ public record ErrorReporter(CommandContext context) {
         details.retryAfter()
                 .ifPresent(
                         delay -> context.printDiagnostic("Try again in " + DurationText.rough(delay.toMillis()) + "."));
-        hint(details.reason()).ifPresent(context::printDiagnostic);
+        String hint = hint(details.reason());
+        if (!hint.isEmpty()) {
+            context.printDiagnostic(hint);
+        }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             context.printDiagnostic("The node doesn't support this request: it is older than this coordctl, or not a"
                     + " Coordinator node. Upgrade a node before release " + OldNode.OLDEST_RELEASE
@@ -163,45 +165,40 @@ public record ErrorReporter(CommandContext context) {
         }
     }
 
-    /** What to do about a rejected request, by its stable error reason. */
-    private static Optional<String> hint(String reason) {
+    /** What to do about a rejected request, by its stable error reason; empty if there is no advice. */
+    private static String hint(String reason) {
         return switch (reason) {
             case "NO_PRIMARY" ->
-                Optional.of("'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL'"
-                        + " chooses one.");
+                "'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL'" + " chooses one.";
             case "NO_SUCCESSOR", "UNFIT_TARGET" ->
-                Optional.of(
-                        "'coordctl instances POOL' shows the state of each instance; 'coordctl uncordon' ends a cordon.");
+                "'coordctl instances POOL' shows the state of each instance; 'coordctl uncordon' ends a cordon.";
             case "POOL_QUIET" ->
-                Optional.of("'coordctl pool POOL' shows how long this lasts. Only 'coordctl failover POOL"
-                        + " --unsafe-now' skips the wait.");
-            case "POOL_DELETED" -> Optional.of("'coordctl pool POOL' shows how long this lasts.");
+                "'coordctl pool POOL' shows how long this lasts. Only 'coordctl failover POOL"
+                        + " --unsafe-now' skips the wait.";
+            case "POOL_DELETED" -> "'coordctl pool POOL' shows how long this lasts.";
             case "NO_HANDOVER" ->
-                Optional.of("The instance is cordoned (see 'coordctl uncordon'), was evicted, or reports that it must"
-                        + " not be primary. Check with 'coordctl instances POOL'.");
+                "The instance is cordoned (see 'coordctl uncordon'), was evicted, or reports that it must"
+                        + " not be primary. Check with 'coordctl instances POOL'.";
             case "INCARNATION_REQUIRED" ->
-                Optional.of("'coordctl instances POOL -o wide' shows the registered incarnation; 'coordctl evict'"
-                        + " removes it.");
-            case "WRONG_INCARNATION" ->
-                Optional.of("'coordctl instances POOL -o wide' shows the registered incarnation.");
+                "'coordctl instances POOL -o wide' shows the registered incarnation; 'coordctl evict'" + " removes it.";
+            case "WRONG_INCARNATION" -> "'coordctl instances POOL -o wide' shows the registered incarnation.";
             case "WRONG_EPOCH" ->
-                Optional.of("The primary has changed since this command began, or there is none. 'coordctl history"
-                        + " POOL' shows why.");
-            case "WRONG_SUCCESSOR" ->
-                Optional.of("Nothing was changed. Run the command again to see what it would do now.");
-            case "UNKNOWN_POOL" -> Optional.of("'coordctl pools' lists the pools.");
-            case "UNKNOWN_INSTANCE" -> Optional.of("'coordctl instances POOL' lists the instances.");
+                "The primary has changed since this command began, or there is none. 'coordctl history"
+                        + " POOL' shows why.";
+            case "WRONG_SUCCESSOR" -> "Nothing was changed. Run the command again to see what it would do now.";
+            case "UNKNOWN_POOL" -> "'coordctl pools' lists the pools.";
+            case "UNKNOWN_INSTANCE" -> "'coordctl instances POOL' lists the instances.";
             case "CHANGE_UNDER_WAY", "QUORUM_AT_RISK", "NOT_NOW" ->
-                Optional.of("'coordctl cluster status' shows the state of each node.");
-            case "UNKNOWN_NODE" -> Optional.of("'coordctl status' lists the nodes.");
+                "'coordctl cluster status' shows the state of each node.";
+            case "UNKNOWN_NODE" -> "'coordctl status' lists the nodes.";
             case "NO_CREDENTIAL" ->
-                Optional.of("Authenticate with a connection file (--connection FILE), with --token-file FILE,"
-                        + " COORDCTL_TOKEN_FILE or token-file in a profile, or with --cert and --key.");
+                "Authenticate with a connection file (--connection FILE), with --token-file FILE,"
+                        + " COORDCTL_TOKEN_FILE or token-file in a profile, or with --cert and --key.";
             case "BAD_CREDENTIAL", "CREDENTIAL_EXPIRED" ->
-                Optional.of("Create another token with 'coordctl token', and add its hash to the nodes' access file"
-                        + " (api.access).");
-            case "NOT_PERMITTED" -> Optional.of("The nodes' access file (api.access) defines the permissions.");
-            default -> Optional.empty();
+                "Create another token with 'coordctl token', and add its hash to the nodes' access file"
+                        + " (api.access).";
+            case "NOT_PERMITTED" -> "The nodes' access file (api.access) defines the permissions.";
+            default -> "";
         };
     }
 }

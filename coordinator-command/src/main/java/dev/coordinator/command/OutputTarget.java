@@ -36,7 +36,7 @@ public record OutputTarget(CommandContext context, Path path) {
 
     /** Refuses to write a result that is no text to the terminal. */
     public void requireNoTerminal() {
-        if (isStandardOutput() && context.layout().columns().isPresent()) {
+        if (isStandardOutput() && context.layout().isTerminal()) {
             throw new UsageException("Standard output is a terminal. Name a file, or use a pipe.");
         }
     }

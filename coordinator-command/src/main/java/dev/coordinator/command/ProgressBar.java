@@ -31,19 +31,19 @@ public final class ProgressBar {
     }
 
     static String line(int columns, double part, String label) {
-        double done = Math.min(1, Math.max(0, part));
+        double done = Math.clamp(part, 0, 1);
         int width = Math.min(MAX_BAR_COLUMNS, columns - label.length() - GAP - 3);
         String text = String.format("%3d %%  %s", (int) (100 * done), label);
         if (width < 1) {
-            return text.substring(0, Math.min(text.length(), Math.max(0, columns - 1)));
+            return text.substring(0, Math.clamp(columns - 1, 0, text.length()));
         }
         int full = (int) (width * done);
         return "[" + "=".repeat(full) + " ".repeat(width - full) + "] " + text;
     }
 
     public void clear() {
-        if (!context.json()) {
-            context.layout().columns().ifPresent(columns -> context.redrawLine(""));
+        if (!context.json() && context.layout().isTerminal()) {
+            context.redrawLine("");
         }
     }
 }

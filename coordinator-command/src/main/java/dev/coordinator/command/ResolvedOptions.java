@@ -50,7 +50,7 @@ final class ResolvedOptions {
     private final Path home;
     private final Supplier<ChannelCredentials> channelCredentials = Suppliers.memoize(this::readCredentials);
     private final Supplier<Optional<NamedConnection>> connection = Suppliers.memoize(this::readConnection);
-    private @Nullable Profile profile;
+    private final Supplier<Profile> profile = Suppliers.memoize(this::readProfile);
 
     private record NamedConnection(String source, ConnectionFile file) {}
 
@@ -81,7 +81,7 @@ final class ResolvedOptions {
 
     Duration timeout() {
         OptionValue optionValue = option("--timeout", options.timeout)
-                .or(() -> profile().setting(Profile.TIMEOUT))
+                .or(() -> profile.get().setting(Profile.TIMEOUT))
                 .orElse(DEFAULT_TIMEOUT);
         Duration timeout = parsed(optionValue, DurationText::parseOrThrow);
         if (timeout.isZero()) {
@@ -93,7 +93,7 @@ final class ResolvedOptions {
     OutputFormat output() {
         return parsed(
                 option("--output", options.output)
-                        .or(() -> profile().setting(Profile.OUTPUT))
+                        .or(() -> profile.get().setting(Profile.OUTPUT))
                         .orElse(DEFAULT_OUTPUT),
                 OutputFormat::parse);
     }
@@ -102,10 +102,7 @@ final class ResolvedOptions {
     Optional<ClientTls> tls() {
         Optional<OptionValue> ca = setting("--ca", options.ca, "COORDCTL_CA", Profile.CA)
                 .or(() -> connection.get().map(named -> new OptionValue(named.source(), CONNECTION_FILE)))
-                .or(() -> Optional.of(endpointsSetting())
-                        .filter(endpoints ->
-                                endpoints.value().toLowerCase(Locale.ROOT).contains("https://"))
-                        .map(endpoints -> new OptionValue(SYSTEM, endpoints.source())));
+                .or(this::authoritiesOfHttps);
         Optional<OptionValue> cert = setting("--cert", options.cert, "COORDCTL_CERT", Profile.CERT);
         Optional<OptionValue> key = setting("--key", options.key, "COORDCTL_KEY", Profile.KEY);
         require(cert, key, "the certificate needs its private key: set it with --key");
@@ -115,6 +112,13 @@ final class ResolvedOptions {
             ClientTls tls = trusting(authorities);
             return cert.isPresent() ? tls.showing(path(cert.get()), path(key.orElseThrow())) : tls;
         });
+    }
+
+    private Optional<OptionValue> authoritiesOfHttps() {
+        OptionValue endpoints = endpointsSetting();
+        return endpoints.value().toLowerCase(Locale.ROOT).contains("https://")
+                ? Optional.of(new OptionValue(SYSTEM, endpoints.source()))
+                : Optional.empty();
     }
 
     private ClientTls trusting(OptionValue authorities) {
@@ -165,7 +169,9 @@ final class ResolvedOptions {
                     .or(() -> Optional.of(named.get().file().token()));
         }
         return option("--token-file", options.tokenFile)
-                .or(() -> options.profile == null ? Optional.empty() : profile().setting(Profile.TOKEN_FILE))
+                .or(() -> options.profile == null
+                        ? Optional.empty()
+                        : profile.get().setting(Profile.TOKEN_FILE))
                 .map(this::tokenFromFile)
                 .or(this::tokenFromVariable)
                 .or(() -> setting("--token-file", null, "COORDCTL_TOKEN_FILE", Profile.TOKEN_FILE)
@@ -241,7 +247,7 @@ final class ResolvedOptions {
         boolean namesOtherNodes = option("--endpoints", options.endpoints).isPresent()
                 || variable("COORDCTL_ENDPOINTS").isPresent()
                 || ((options.profile != null || variable("COORDCTL_PROFILE").isPresent())
-                        && profile().setting(Profile.ENDPOINTS).isPresent());
+                        && profile.get().setting(Profile.ENDPOINTS).isPresent());
         return option("--connection", options.connection)
                 .or(() -> namesOtherNodes ? Optional.empty() : variable(ConnectionFile.VARIABLE))
                 .map(given -> {
@@ -257,37 +263,26 @@ final class ResolvedOptions {
             return option(name, given);
         }
         Optional<OptionValue> named =
-                options.profile == null ? Optional.empty() : profile().setting(key);
-        boolean elsewhere =
-                options.profile != null && profile().setting(Profile.ENDPOINTS).isPresent();
+                options.profile == null ? Optional.empty() : profile.get().setting(key);
+        boolean elsewhere = options.profile != null
+                && profile.get().setting(Profile.ENDPOINTS).isPresent();
         return option(name, given)
                 .or(() -> named)
                 .or(() -> elsewhere ? Optional.empty() : variable(variable))
-                .or(() -> profile().setting(key));
+                .or(() -> profile.get().setting(key));
     }
 
-    private Profile profile() {
-        Profile known = profile;
-        if (known == null) {
-            String name = profileName();
-            String config = environment.getOrDefault("XDG_CONFIG_HOME", "");
-            if (config.isEmpty() && !home.isAbsolute() && name.equals(Profile.DEFAULT)) {
-                known = Profile.EMPTY;
-            } else {
-                Path directory =
-                        config.isEmpty() ? home("profile '" + name + "'").resolve(".config") : Path.of(config);
-                known = Profile.read(directory.resolve("coordctl/config"), name);
-            }
-            profile = known;
-        }
-        return known;
-    }
-
-    private String profileName() {
-        return option("--profile", options.profile)
+    private Profile readProfile() {
+        String name = option("--profile", options.profile)
                 .or(() -> variable("COORDCTL_PROFILE"))
                 .map(OptionValue::value)
                 .orElse(Profile.DEFAULT);
+        String config = environment.getOrDefault("XDG_CONFIG_HOME", "");
+        if (config.isEmpty() && !home.isAbsolute() && name.equals(Profile.DEFAULT)) {
+            return Profile.EMPTY;
+        }
+        Path directory = config.isEmpty() ? home("profile '" + name + "'").resolve(".config") : Path.of(config);
+        return Profile.read(directory.resolve("coordctl/config"), name);
     }
 
     private static Optional<OptionValue> option(String origin, @Nullable String value) {

@@ -63,12 +63,14 @@ public record TzVariable(String value) {
     private static Optional<String> nameOfFile(String name, Set<String> known) {
         try {
             Path file = Path.of(name).toRealPath();
-            return Optional.of(file.toString().replaceFirst(IN_DATABASE, ""))
-                    .filter(known::contains)
-                    .or(() -> known.stream()
-                            .sorted()
-                            .filter(zone -> isCopy(file, DATABASE.resolve(zone)))
-                            .findFirst());
+            String zone = file.toString().replaceFirst(IN_DATABASE, "");
+            if (known.contains(zone)) {
+                return Optional.of(zone);
+            }
+            return known.stream()
+                    .sorted()
+                    .filter(each -> isCopy(file, DATABASE.resolve(each)))
+                    .findFirst();
         } catch (IOException | InvalidPathException e) {
             return Optional.empty();
         }

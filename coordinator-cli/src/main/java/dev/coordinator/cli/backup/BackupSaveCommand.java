@@ -36,7 +36,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -160,9 +159,11 @@ public final class BackupSaveCommand extends CliCommand {
     /** The newest confirmation on any node counts, so one node is enough. */
     private void confirm(ClusterClient cluster) {
         ConfirmBackupRequest.Builder request = ConfirmBackupRequest.newBuilder();
-        Optional.ofNullable(maxAge)
-                .or(() -> keep == null ? Optional.empty() : Optional.of(USUAL_MAX_AGE))
-                .ifPresent(age -> request.setMaxAgeMs(age.toMillis()));
+        if (maxAge != null) {
+            request.setMaxAgeMs(maxAge.toMillis());
+        } else if (keep != null) {
+            request.setMaxAgeMs(USUAL_MAX_AGE.toMillis());
+        }
         Collection<CallResult<ConfirmBackupResponse>> results = cluster.callEach(
                         cluster.endpoints(),
                         BackupServiceGrpc.getConfirmBackupMethod(),
@@ -218,9 +219,8 @@ public final class BackupSaveCommand extends CliCommand {
     }
 
     private VerifiedBackup save(ClusterClient cluster, ProgressBar progress) throws IOException {
-        Optional<BackupFolder> folder = keep == null ? Optional.empty() : Optional.of(new BackupFolder(file));
-        try (PartialFile partial =
-                new PartialFile(folder.map(BackupFolder::unfinished).orElse(file), force)) {
+        BackupFolder folder = keep == null ? null : new BackupFolder(file);
+        try (PartialFile partial = new PartialFile(folder == null ? file : folder.unfinished(), force)) {
             context.interrupts().onInterrupt(() -> closeQuietly(partial));
             cluster.readStream(
                     BackupServiceGrpc.getSaveBackupMethod(),
@@ -229,9 +229,9 @@ public final class BackupSaveCommand extends CliCommand {
             partial.sync();
             VerifiedBackup whole = VerifiedBackup.verify(partial.path());
             Path saved = file;
-            if (folder.isPresent()) {
-                saved = folder.get()
-                        .fileFor(whole.header().getClusterId(), context.time().instant());
+            if (folder != null) {
+                saved = folder.fileFor(
+                        whole.header().getClusterId(), context.time().instant());
                 DurableFiles.replace(saved, partial.path());
             } else {
                 partial.moveToTarget();

@@ -11,7 +11,6 @@ import dev.coordinator.command.text.Formats;
 import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,12 +99,12 @@ public final class CheckInBenchCommand extends CliCommand {
 
     /** Reads the value of --http. */
     static List<TcpEndpoint> httpPorts(@Nullable String http) {
+        if (http == null) {
+            return List.of();
+        }
         try {
-            return Optional.ofNullable(http).stream()
-                    .flatMap(text -> Endpoint.parseAll(text).stream())
-                    .map(TcpEndpoint.class::cast)
-                    .toList();
-        } catch (IllegalArgumentException | ClassCastException invalid) {
+            return Endpoint.parseAll(http).stream().map(TcpEndpoint.class::cast).toList();
+        } catch (IllegalArgumentException | ClassCastException _) {
             throw new UsageException("--http must be a list of HOST:PORT,..., not " + http + ".");
         }
     }

@@ -78,11 +78,13 @@ public final class FailoverBenchCommand extends CliCommand {
     }
 
     private BenchReport measure(BenchEnvironment environment) {
-        String what = "Failover after "
-                + (trigger == FailoverTrigger.switchover
-                        ? "a switchover"
-                        : trigger == FailoverTrigger.death ? "a death" : "a resignation")
-                + ", until the next primary is notified, " + Formats.count(moves, "time");
+        String cause = switch (trigger) {
+            case resign -> "a resignation";
+            case switchover -> "a switchover";
+            case death -> "a death";
+        };
+        String what =
+                "Failover after " + cause + ", until the next primary is notified, " + Formats.count(moves, "time");
         try (FailoverLatencyBenchmark benchmark = new FailoverLatencyBenchmark(environment, trigger, moves)) {
             environment.onStop(benchmark::stop);
             return new Measurement(environment).measure(what, "failover", Duration.ofDays(1), benchmark::run);

@@ -6,6 +6,7 @@ import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.cli.bench.Site.SitePlan;
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
 import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.CommonOptions;
 import dev.coordinator.command.UsageException;
@@ -130,9 +131,10 @@ public final class SiteBenchCommand extends CliCommand {
                     () -> site.run(duration, totals -> false, progress(environment, "measuring")));
         }
         SiteTotals totals = site.totals();
-        totals.unexpected().ifPresent(response -> {
-            throw new BenchException("An instance received " + response + ", so these were not ordinary renewals.");
-        });
+        if (totals.unexpected().isPresent()) {
+            throw new BenchException(
+                    "An instance received " + totals.unexpected().get() + ", so these were not ordinary renewals.");
+        }
         return report.with(List.of(
                 Figure.time("startSeconds", "all served after", totals.start()),
                 Figure.count("startFailed", "failed until then", start.failed()),
@@ -145,11 +147,10 @@ public final class SiteBenchCommand extends CliCommand {
 
     private static List<TcpEndpoint> grpcPorts(BenchEnvironment environment) {
         return environment.endpoints(NodeSelection.all).stream()
-                .map(endpoint -> {
-                    if (endpoint instanceof TcpEndpoint tcp) {
-                        return tcp;
-                    }
-                    throw new UsageException("bench site needs endpoints with a port, not " + endpoint + ".");
+                .map(endpoint -> switch (endpoint) {
+                    case TcpEndpoint tcp -> tcp;
+                    case UnixEndpoint _ ->
+                        throw new UsageException("bench site needs endpoints with a port, not " + endpoint + ".");
                 })
                 .toList();
     }

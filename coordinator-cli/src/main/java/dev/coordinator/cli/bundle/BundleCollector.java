@@ -165,7 +165,7 @@ final class BundleCollector {
 
     private <Q, A extends Message> void add(
             Endpoint node, MethodDescriptor<Q, A> method, Q request, String name, String about) {
-        CallResult<A> result = cluster.callNode(node, method, request, cluster.timeout());
+        CallResult<A> result = cluster.callNode(node, method, request);
         result.response()
                 .ifPresentOrElse(
                         response -> contents.add(name, about, MessageJson.pretty(response)),

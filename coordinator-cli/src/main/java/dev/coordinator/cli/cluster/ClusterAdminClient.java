@@ -1,5 +1,6 @@
 package dev.coordinator.cli.cluster;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.command.CommandContext;
@@ -78,10 +79,7 @@ final class ClusterAdminClient {
     boolean respondsAt(String node, Endpoint endpoint) {
         try (ClusterClient cluster = context.clusterClient(List.of(endpoint), context.timeout())) {
             CallResult<StatusResponse> result = cluster.callNode(
-                    endpoint,
-                    ClusterServiceGrpc.getStatusMethod(),
-                    StatusRequest.getDefaultInstance(),
-                    context.timeout());
+                    endpoint, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             return result.response().map(StatusResponse::getNodeId).equals(Optional.of(node));
         }
     }
@@ -129,7 +127,6 @@ final class ClusterAdminClient {
     }
 
     private Duration timeLeft() {
-        Duration left = Duration.ofNanos(endNanos - context.time().nanoTime());
-        return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
+        return Comparators.max(Duration.ofNanos(endNanos - context.time().nanoTime()), MIN_TIMEOUT);
     }
 }

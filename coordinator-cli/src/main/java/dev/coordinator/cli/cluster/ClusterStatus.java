@@ -225,8 +225,12 @@ public final class ClusterStatus {
 
     /** The endpoint of a node: where it responded, otherwise its listed address. */
     Optional<Endpoint> endpointOf(String node) {
-        Optional<Endpoint> answered = Optional.ofNullable(endpointsByNode.get(node));
-        return answered.isPresent() ? answered : listed(node).flatMap(ClusterStatus::endpoint);
+        return respondingAt(node).or(() -> listed(node).flatMap(ClusterStatus::endpoint));
+    }
+
+    /** The endpoint at which a node has responded; empty if it hasn't. */
+    public Optional<Endpoint> respondingAt(String node) {
+        return Optional.ofNullable(endpointsByNode.get(node));
     }
 
     /** The API endpoints of all listed nodes. */
@@ -259,15 +263,12 @@ public final class ClusterStatus {
     }
 
     private Collection<Endpoint> unasked() {
-        Set<Endpoint> unasked = new LinkedHashSet<>();
-        for (Node node : listed.values()) {
-            if (!statuses.containsKey(node.getNodeId())) {
-                endpoint(node)
-                        .filter(endpoint -> !results.containsKey(endpoint))
-                        .ifPresent(unasked::add);
-            }
-        }
-        return unasked;
+        return listed.values().stream()
+                .filter(node -> !statuses.containsKey(node.getNodeId()))
+                .flatMap(node -> endpoint(node).stream())
+                .filter(endpoint -> !results.containsKey(endpoint))
+                .distinct()
+                .toList();
     }
 
     private String address(String nodeId) {

@@ -87,7 +87,7 @@ public final class LinkTable {
     /** Of a node that doesn't respond to this machine: the other nodes to which it has just responded. */
     public List<String> reaching(NodeView silent) {
         // It may have ended a moment ago.
-        if (silent.failure().filter(why -> why.kind() != ReasonKind.REFUSED).isEmpty()) {
+        if (silent.status().isPresent() || silent.hasFailed(ReasonKind.REFUSED)) {
             return List.of();
         }
         return all().stream()

@@ -163,14 +163,14 @@ public final class NodeTable {
 
     /** Empty if the last minute had no writes, or the node has not responded. */
     private static Cell writeLatency(Optional<StatusResponse> status, ToLongFunction<LogWrites> which) {
-        return status.filter(own -> own.getLogWrites().getCount() > 0)
-                .map(own -> new Cell(
-                        DurationText.ofMicros(which.applyAsLong(own.getLogWrites())),
-                        own.getFindingsList().stream()
-                                        .anyMatch(finding -> finding.getCheck().equals("disk-latency"))
-                                ? Style.BAD
-                                : Style.PLAIN))
-                .orElse(Cell.of(""));
+        if (status.isEmpty() || status.get().getLogWrites().getCount() == 0) {
+            return Cell.of("");
+        }
+        boolean isSlow = status.get().getFindingsList().stream()
+                .anyMatch(finding -> finding.getCheck().equals("disk-latency"));
+        return new Cell(
+                DurationText.ofMicros(which.applyAsLong(status.get().getLogWrites())),
+                isSlow ? Style.BAD : Style.PLAIN);
     }
 
     /**

@@ -101,9 +101,7 @@ public record NodeView(
 
     /** Whether the node runs with an empty data directory. It says so in its status, or when it refuses the token. */
     boolean isWaitingToBeAdded() {
-        return status.filter(StatusResponse::getWaitingToBeAdded).isPresent()
-                || failure.filter(reason -> reason.kind() == ReasonKind.NOT_ADDED)
-                        .isPresent();
+        return status.filter(StatusResponse::getWaitingToBeAdded).isPresent() || hasFailed(ReasonKind.NOT_ADDED);
     }
 
     /** Whether the node is listed as a voter but runs with a new, empty data directory. */
@@ -114,11 +112,22 @@ public record NodeView(
 
     /** What the node reports about itself and the links, and as the leader about the cluster and all nodes. */
     public Stream<Finding> findings() {
-        return status.filter(own -> !hasLostData()).stream()
-                .flatMap(own -> own.getFindingsList().stream()
-                        .filter(finding -> own.getRole() == NodeRole.NODE_ROLE_LEADER
-                                || finding.getCheck().equals("links")
-                                || finding.getNodeId().equals(nodeId)));
+        if (status.isEmpty() || hasLostData()) {
+            return Stream.empty();
+        }
+        return status.get().getFindingsList().stream()
+                .filter(finding -> isLeader()
+                        || finding.getCheck().equals("links")
+                        || finding.getNodeId().equals(nodeId));
+    }
+
+    /** Whether the node reports that it is the leader. */
+    public boolean isLeader() {
+        return status.filter(own -> own.getRole() == NodeRole.NODE_ROLE_LEADER).isPresent();
+    }
+
+    public boolean hasFailed(ReasonKind reason) {
+        return failure.filter(why -> why.kind() == reason).isPresent();
     }
 
     public boolean isUnknownEndpoint() {

@@ -5,7 +5,6 @@ import dev.coordinator.command.ExitStatus;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeStanding;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -87,17 +86,17 @@ public final class ReplaceNodeCommand extends ClusterOperation {
     /** Whether an earlier run has removed the old voter and added the new one already. */
     private boolean wasReadded() {
         ClusterStatus clusterStatus = new ClusterAdminClient(context).initialStatus();
-        Optional<Node> listed = clusterStatus
-                .listed(replacement)
-                .filter(node -> node.getApiAddress().equals(addresses.api)
-                        && node.getRaftAddress().equals(addresses.raft));
-        boolean joining = listed.filter(node -> node.getStanding() == NodeStanding.NODE_STANDING_JOINING)
-                .isPresent();
-        boolean votes = listed.filter(node -> node.getStanding() == NodeStanding.NODE_STANDING_MEMBER)
-                .flatMap(node -> clusterStatus.statusOf(replacement))
+        Node node = clusterStatus.listed(replacement).orElse(Node.getDefaultInstance());
+        if (!node.getApiAddress().equals(addresses.api)
+                || !node.getRaftAddress().equals(addresses.raft)) {
+            return false;
+        }
+        boolean hasData = clusterStatus
+                .statusOf(replacement)
                 .filter(status -> !status.getWaitingToBeAdded())
                 .isPresent();
-        return joining || votes;
+        return node.getStanding() == NodeStanding.NODE_STANDING_JOINING
+                || (node.getStanding() == NodeStanding.NODE_STANDING_MEMBER && hasData);
     }
 
     /** Result of one of the two steps. */
@@ -108,11 +107,7 @@ public final class ReplaceNodeCommand extends ClusterOperation {
     private Step join(long endNanos, String unfinished) {
         ClusterAdminClient admin = new ClusterAdminClient(context);
         addNode(admin, replacement, addresses);
-        return awaitStep(
-                new OperationWatcher(context, admin, unfinished),
-                admin,
-                endNanos,
-                clusterStatus -> joining(clusterStatus, replacement));
+        return awaitStep(admin, unfinished, endNanos, clusterStatus -> joining(clusterStatus, replacement));
     }
 
     private Step leave(long endNanos, String unfinished) {
@@ -122,21 +117,14 @@ public final class ReplaceNodeCommand extends ClusterOperation {
             return Step.DONE;
         }
         removeNode(admin, old);
-        return awaitStep(
-                new OperationWatcher(context, admin, unfinished),
-                admin,
-                endNanos,
-                clusterStatus -> leaving(clusterStatus, old));
+        return awaitStep(admin, unfinished, endNanos, clusterStatus -> leaving(clusterStatus, old));
     }
 
     /**
      * The second step can't start before the first is done, so with --no-wait the operator must run the command again.
      */
     private Step awaitStep(
-            OperationWatcher watcher,
-            ClusterAdminClient admin,
-            long endNanos,
-            Function<ClusterStatus, Progress> progressOf) {
+            ClusterAdminClient admin, String unfinished, long endNanos, Function<ClusterStatus, Progress> progressOf) {
         if (!wait.shouldWait()) {
             boolean done = progressOf.apply(admin.currentStatus()).isDone();
             if (!done) {
@@ -145,6 +133,7 @@ public final class ReplaceNodeCommand extends ClusterOperation {
             }
             return new Step(done, ExitStatus.OK);
         }
+        OperationWatcher watcher = new OperationWatcher(context, admin, unfinished);
         ExitStatus end = watcher.await(
                 Duration.ofNanos(Math.max(0, endNanos - context.time().nanoTime())), progressOf);
         return new Step(watcher.isDone(), end);

@@ -16,14 +16,13 @@ final class BackupChecks {
     private BackupChecks() {}
 
     static Stream<Finding> restoreWait(InspectionData data) {
-        return data
-                .policy()
-                .filter(policy -> policy.getMaxLeaseTtlMs() == NO_CAP_MILLIS)
-                .map(policy -> Finding.warning(
-                        Finding.CLUSTER,
-                        "the lease TTL has no cap, so after a restore no pool would get a primary for 3h",
-                        "coordctl cluster cap-ttl 10m, or the longest TTL that you need; then save a backup"))
-                .stream();
+        if (data.policy().isEmpty() || data.policy().get().getMaxLeaseTtlMs() != NO_CAP_MILLIS) {
+            return Stream.empty();
+        }
+        return Stream.of(Finding.warning(
+                Finding.CLUSTER,
+                "the lease TTL has no cap, so after a restore no pool would get a primary for 3h",
+                "coordctl cluster cap-ttl 10m, or the longest TTL that you need; then save a backup"));
     }
 
     /**

@@ -11,7 +11,6 @@ import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -44,7 +43,10 @@ record ClockRateProbe(ClusterClient cluster, Endpoint leader) {
      * because it takes much longer than the others and is therefore less precise.
      */
     Optional<ClockRateMeasurement> measureUntil(long endNanos) {
-        Optional<TimedStatus> first = readTime().flatMap(warm -> readTime());
+        if (readTime().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<TimedStatus> first = readTime();
         Optional<TimedStatus> last = first;
         while (last.isPresent() && last.get().beforeNanos - endNanos < 0) {
             long pauseNanos = Math.min(endNanos - cluster.time().nanoTime(), READ_INTERVAL.toNanos());
@@ -60,21 +62,21 @@ record ClockRateProbe(ClusterClient cluster, Endpoint leader) {
     /** The entry gets its time stamp after {@code beforeNanos}, and is applied before {@code afterNanos}. */
     private Optional<TimedStatus> readTime() {
         long before = cluster.time().nanoTime();
-        CallResult<?> barrier = callLeader(
+        CallResult<?> barrier = cluster.callNode(
+                leader,
                 PoolServiceGrpc.getListPoolsMethod(),
                 ListPoolsRequest.newBuilder()
                         .setPageSize(1)
                         .setConsistency(Consistency.CONSISTENCY_LINEARIZABLE)
                         .build());
         CallResult<StatusResponse> statusResult =
-                callLeader(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-        return barrier.response()
-                .flatMap(applied -> statusResult.response())
+                cluster.callNode(leader, ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        if (barrier.response().isEmpty()) {
+            return Optional.empty();
+        }
+        return statusResult
+                .response()
                 .map(status -> new TimedStatus(status, before, cluster.time().nanoTime()));
-    }
-
-    private <Q, A> CallResult<A> callLeader(MethodDescriptor<Q, A> method, Q request) {
-        return cluster.callNode(leader, method, request, cluster.timeout());
     }
 
     private static Optional<ClockRateMeasurement> measurement(TimedStatus start, TimedStatus end) {

@@ -11,7 +11,6 @@ import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPolicyRequest;
-import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.Host;
 import dev.coordinator.v1.ListHostsRequest;
 import dev.coordinator.v1.ListHostsResponse;
@@ -20,6 +19,7 @@ import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.StatusResponse;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -49,8 +49,7 @@ public record ClusterInspector(ClusterClient cluster, Duration span, int maxPool
         PoolReadResult pools = readPools(first);
         long end = first.endpointsByNode().isEmpty() ? began : time.nanoTime() + span.toNanos();
         // These are not the first requests of their kind, so the responses are quick.
-        Optional<ClockRateMeasurement> clock = Optional.ofNullable(
-                        first.endpointsByNode().get(first.leaderId()))
+        Optional<ClockRateMeasurement> clock = first.respondingAt(first.leaderId())
                 .flatMap(leader -> new ClockRateProbe(cluster, leader).measureUntil(end));
         ClusterClient.sleep(time, Duration.ofNanos(end - time.nanoTime()));
         Duration between = time.since(began);
@@ -69,34 +68,23 @@ public record ClusterInspector(ClusterClient cluster, Duration span, int maxPool
                 pools,
                 readSites(second),
                 readHosts(second, pools),
-                readPolicy(second));
+                askLeader(second, PolicyServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance()));
     }
 
-    private Optional<GetPolicyResponse> readPolicy(ClusterStatus status) {
-        return Optional.ofNullable(status.endpointsByNode().get(status.leaderId()))
-                .filter(leader -> QuorumStatus.of(status.nodes()).hasQuorum())
-                .flatMap(leader -> cluster.callNode(
-                                leader,
-                                PolicyServiceGrpc.getGetPolicyMethod(),
-                                GetPolicyRequest.getDefaultInstance(),
-                                cluster.timeout())
-                        .response());
+    /** Empty without a quorum, or if the leader doesn't respond. */
+    private <Q, A> Optional<A> askLeader(ClusterStatus status, MethodDescriptor<Q, A> method, Q request) {
+        return status.respondingAt(status.leaderId())
+                .flatMap(leader -> cluster.callNode(leader, method, request).response());
     }
 
     /** Hosts only explain the findings of pools. Without a quorum no instance can check in, so all would seem down. */
     private List<Host> readHosts(ClusterStatus status, PoolReadResult pools) {
         boolean needsAttention =
                 pools.pools().stream().anyMatch(pool -> PoolChecks.severityOf(pool) != Finding.Severity.OK);
-        if (!needsAttention || !QuorumStatus.of(status.nodes()).hasQuorum()) {
+        if (!needsAttention) {
             return List.of();
         }
-        return Optional.ofNullable(status.endpointsByNode().get(status.leaderId()))
-                .flatMap(leader -> cluster.callNode(
-                                leader,
-                                OverviewServiceGrpc.getListHostsMethod(),
-                                ListHostsRequest.getDefaultInstance(),
-                                cluster.timeout())
-                        .response())
+        return askLeader(status, OverviewServiceGrpc.getListHostsMethod(), ListHostsRequest.getDefaultInstance())
                 .map(ListHostsResponse::getHostsList)
                 .orElse(List.of());
     }
@@ -123,10 +111,8 @@ public record ClusterInspector(ClusterClient cluster, Duration span, int maxPool
                         .thenComparingInt(own -> -own.getLinksCount()))
                 .toList();
         for (StatusResponse node : bestFirst) {
-            Optional<ListSitesResponse> response = Optional.ofNullable(
-                            status.endpointsByNode().get(node.getNodeId()))
-                    .flatMap(endpoint -> cluster.callNode(
-                                    endpoint, OverviewServiceGrpc.getListSitesMethod(), request, cluster.timeout())
+            Optional<ListSitesResponse> response = status.respondingAt(node.getNodeId())
+                    .flatMap(endpoint -> cluster.callNode(endpoint, OverviewServiceGrpc.getListSitesMethod(), request)
                             .response());
             if (response.isPresent()) {
                 return response.get();

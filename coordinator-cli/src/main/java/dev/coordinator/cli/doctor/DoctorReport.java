@@ -146,7 +146,7 @@ public record DoctorReport(List<CheckFinding> entries) {
     /** One finding per line. On a terminal the lines are wrapped, and the remedy begins on a new line. */
     public List<String> lines(TextLayout layout) {
         List<String> lines = new ArrayList<>();
-        lines.addAll(layout.columns().isPresent() ? TextWidth.wrap(summary(), columns(layout)) : List.of(summary()));
+        lines.addAll(layout.isTerminal() ? TextWidth.wrap(summary(), columns(layout)) : List.of(summary()));
         Map<String, List<Finding>> alike = entries.stream()
                 .collect(Collectors.groupingBy(
                         entry -> entry.check() + " " + entry.finding().severity(),
@@ -171,7 +171,7 @@ public record DoctorReport(List<CheckFinding> entries) {
         String start = layout.style(finding.severity().style(), level) + " ".repeat(LEVEL_COLUMNS - level.length());
         String what = SanitizedText.of(finding.subject() + ": " + finding.message());
         String next = finding.remedy().isEmpty() ? "" : SanitizedText.of("fix: " + finding.remedy());
-        if (layout.columns().isEmpty()) {
+        if (!layout.isTerminal()) {
             return List.of(start + what + (next.isEmpty() ? "" : "; " + next));
         }
         List<String> text = new ArrayList<>(TextWidth.wrap(what, columns(layout) - LEVEL_COLUMNS));

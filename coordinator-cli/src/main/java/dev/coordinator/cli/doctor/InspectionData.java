@@ -81,8 +81,10 @@ public record InspectionData(
     /** The leader that a majority follows, if it responded. */
     Optional<StatusResponse> leader() {
         QuorumStatus quorum = quorum();
+        if (!quorum.hasQuorum()) {
+            return Optional.empty();
+        }
         return respondingNodes()
-                .filter(status -> quorum.hasQuorum())
                 .filter(status -> status.getNodeId().equals(quorum.leader()))
                 .filter(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER)
                 .findFirst();

@@ -30,27 +30,11 @@ final class NodeChecks {
     static Stream<Finding> reachability(InspectionData data) {
         List<NodeView> silent =
                 data.later().stream().filter(node -> node.status().isEmpty()).toList();
-        long responding = data.respondingNodes().count();
         LinkTable links = new LinkTable(data.later());
-        if (responding == 0 && !silent.isEmpty() && silent.stream().allMatch(NodeChecks::hasDenied)) {
-            Finding denied = Finding.problem(
-                    Finding.CLUSTER,
-                    "the nodes refuse these credentials, so nothing was checked; the endpoints are from "
-                            + data.endpointsSource(),
-                    remedy(ReasonKind.DENIED));
-            return Stream.concat(Stream.of(denied), silent.stream().map(node -> unreachable(node, links)));
-        }
-        if (responding == 0) {
-            Finding nothing = Finding.problem(
-                    Finding.CLUSTER,
-                    "no node responds; the endpoints are from " + data.endpointsSource(),
-                    ConnectionAdvice.of(data.endpointsSource())
-                                    .map(advice -> advice + "; otherwise ")
-                                    .orElse("")
-                            + "check the endpoints (coordctl --endpoints HOST:PORT,... doctor), or start the nodes");
-            return Stream.concat(Stream.of(nothing), silent.stream().map(node -> unreachable(node, links)));
-        }
         Stream<Finding> unreachable = silent.stream().map(node -> unreachable(node, links));
+        if (data.quorum().responding() == 0) {
+            return Stream.concat(Stream.of(noResponse(silent, data.endpointsSource())), unreachable);
+        }
         if (silent.stream().allMatch(NodeView::isUnknownEndpoint)) {
             String nodes = Formats.count(data.respondingMembers().count(), "node");
             return Stream.concat(unreachable, Stream.of(Finding.ok(Finding.CLUSTER, "all nodes respond: " + nodes)));
@@ -58,10 +42,25 @@ final class NodeChecks {
         return unreachable;
     }
 
+    private static Finding noResponse(List<NodeView> silent, String endpointsSource) {
+        if (!silent.isEmpty() && silent.stream().allMatch(NodeChecks::hasDenied)) {
+            return Finding.problem(
+                    Finding.CLUSTER,
+                    "the nodes refuse these credentials, so nothing was checked; the endpoints are from "
+                            + endpointsSource,
+                    remedy(ReasonKind.DENIED));
+        }
+        String advice = ConnectionAdvice.of(endpointsSource)
+                .map(first -> first + "; otherwise ")
+                .orElse("");
+        return Finding.problem(
+                Finding.CLUSTER,
+                "no node responds; the endpoints are from " + endpointsSource,
+                advice + "check the endpoints (coordctl --endpoints HOST:PORT,... doctor), or start the nodes");
+    }
+
     private static boolean hasDenied(NodeView node) {
-        return node.failure()
-                .filter(failure -> failure.kind() == ReasonKind.DENIED)
-                .isPresent();
+        return node.hasFailed(ReasonKind.DENIED);
     }
 
     private static Finding unreachable(NodeView node, LinkTable links) {
@@ -167,24 +166,24 @@ final class NodeChecks {
                                             + quorum.voters() + " voters follow " + quorum.leader(),
                                     "repair the nodes listed here before any maintenance"));
         }
-        Optional<Finding> ofLinks = data.leader()
+        Optional<Finding> problem = quorumProblem(data.later());
+        boolean hasCriticalNodes = data.leader()
                 .filter(leader -> leader.getCriticalNodeIdsCount() > 0)
-                .flatMap(leader -> quorumProblem(data.later()));
-        if (ofLinks.isPresent()) {
-            return ofLinks.stream();
+                .isPresent();
+        // A node follows the leader even if its responses are lost. Only the leader sees that, but a new leader
+        // reports the same until the first responses arrive.
+        if (problem.isPresent()
+                && (hasCriticalNodes || quorumProblem(data.earlier()).isPresent())) {
+            return problem.stream();
         }
         int tolerated = data.respondingMembers()
                 .mapToInt(status -> status.getCriticalNodeIdsCount() - 1)
                 .filter(losses -> losses >= 0)
                 .reduce(spare, Math::min);
-        // A node follows the leader even if its responses are lost. Only the leader sees that, but a new leader
-        // reports the same until the first responses arrive.
-        return Stream.of(quorumProblem(data.earlier())
-                .flatMap(confirmed -> quorumProblem(data.later()))
-                .orElseGet(() -> Finding.ok(
-                        Finding.CLUSTER,
-                        quorum.leader() + " is the leader in term " + quorum.term() + "; the cluster tolerates "
-                                + Formats.count(tolerated, "more lost node"))));
+        return Stream.of(Finding.ok(
+                Finding.CLUSTER,
+                quorum.leader() + " is the leader in term " + quorum.term() + "; the cluster tolerates "
+                        + Formats.count(tolerated, "more lost node")));
     }
 
     /** The problem that the leader reports about its quorum. */

@@ -18,7 +18,6 @@ import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.command.text.Table;
-import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -214,14 +213,14 @@ public final class ApplyCommand extends CliCommand {
 
     private boolean asks(List<PoolUpdate> updates) {
         return !yes
-                && context.layout().columns().isPresent()
+                && context.layout().isTerminal()
                 && !context.json()
                 && !warnings(updates).isEmpty();
     }
 
     private List<String> question(List<PoolUpdate> updates) {
-        List<String> lines = new ArrayList<>(
-                table(updates).lines(new TextLayout(context.layout().columns(), false)));
+        List<String> lines =
+                new ArrayList<>(table(updates).lines(context.layout().plain()));
         lines.addAll(warnings(updates));
         return lines;
     }

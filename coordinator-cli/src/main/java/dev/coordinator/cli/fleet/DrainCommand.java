@@ -130,7 +130,7 @@ public final class DrainCommand extends NodePlanCommand {
                 ? step.getInstanceIds(0)
                 : step.getSuccessor();
         return pool.instance(to)
-                .or(() -> pool.successor().filter(each -> !undo && !isOnHost(each)))
+                .or(() -> undo ? Optional.empty() : pool.successor().filter(each -> !isOnHost(each)))
                 .flatMap(successor -> pool.primary()
                         .filter(this::isOnHost)
                         .map(old -> planned.withMove(old.getInstanceId(), successor, key)))

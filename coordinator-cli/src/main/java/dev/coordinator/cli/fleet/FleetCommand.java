@@ -180,7 +180,7 @@ abstract class FleetCommand extends CliCommand {
             warnOfIncompleteDrains(pools);
             return report.printPlan(plan).code();
         }
-        boolean asks = !yes && context.layout().columns().isPresent() && !context.json();
+        boolean asks = !yes && context.layout().isTerminal() && !context.json();
         if (asks && (hasWarned || !only(StepResult.PLANNED, plan).isEmpty())) {
             if (!context.confirm(report.preview(plan), "yes")) {
                 return ExitStatus.FAILED.code();

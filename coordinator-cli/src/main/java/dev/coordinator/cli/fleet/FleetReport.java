@@ -50,7 +50,7 @@ record FleetReport(CommandContext context, String label, Optional<String> instan
 
     /** The plan for the confirmation prompt, which is plain text. */
     List<String> preview(List<PoolStep> plan) {
-        TextLayout plain = new TextLayout(context.layout().columns(), false);
+        TextLayout plain = context.layout().plain();
         List<String> lines = tables(plan, primaries(before, only(StepResult.PLANNED, plan)), plain);
         lines.addAll(notes(plan));
         lines.add(summary(plan));

@@ -89,7 +89,7 @@ abstract class NodePlanCommand extends FleetCommand {
     }
 
     private static Optional<String> awaitedJob(DrainStep step) {
-        return Optional.of(step.getJob()).filter(job -> !job.isEmpty());
+        return step.getJob().isEmpty() ? Optional.empty() : Optional.of(step.getJob());
     }
 
     /**

@@ -179,7 +179,10 @@ final class PoolWorkers {
                 .toList();
         threads.forEach(Thread::start);
         threads.forEach(Uninterruptibles::joinUninterruptibly);
-        Optional.ofNullable(failure.get()).ifPresent(Throwables::throwIfUnchecked);
+        Throwable first = failure.get();
+        if (first != null) {
+            Throwables.throwIfUnchecked(first);
+        }
         if (stop.isCancelled()) {
             throw new CancellationException();
         }

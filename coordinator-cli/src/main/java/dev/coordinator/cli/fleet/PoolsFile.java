@@ -162,14 +162,14 @@ final class PoolsFile implements YamlParser.Mistakes {
             value = DurationText.parse(text).map(Duration::toMillis);
             expected = "a duration with a unit, such as 500ms, 30s, 2m or 1h30m";
         } else if (field.getType() == FieldDescriptor.Type.BOOL) {
-            value = Optional.of(text.toLowerCase(Locale.ROOT))
-                    .filter(word -> word.matches("true|yes|on|false|no|off"))
-                    .map(word -> word.matches("true|yes|on"));
+            value = switch (text.toLowerCase(Locale.ROOT)) {
+                case "true", "yes", "on" -> Optional.of(true);
+                case "false", "no", "off" -> Optional.of(false);
+                default -> Optional.empty();
+            };
             expected = "true or false";
         } else {
-            value = Optional.of(text)
-                    .filter(digits -> digits.matches("\\d{1,9}"))
-                    .map(Integer::valueOf);
+            value = text.matches("\\d{1,9}") ? Optional.of(Integer.valueOf(text)) : Optional.empty();
             expected = "a whole number";
         }
         if (value.isEmpty()) {

@@ -124,9 +124,10 @@ public final class RebalanceCommand extends FleetCommand {
         if (pool.pool().hasScheduledSwitchover()) {
             return Optional.of("a switchover is scheduled");
         }
-        return pool.runningJob()
-                .filter(job -> !movesJobs)
-                .map(job -> "its job " + job + " is running. Try again later, or use --interrupt-jobs");
+        if (movesJobs) {
+            return Optional.empty();
+        }
+        return pool.runningJob().map(job -> "its job " + job + " is running. Try again later, or use --interrupt-jobs");
     }
 
     private List<Instance> candidates(PoolMembers pool) {

@@ -59,7 +59,7 @@ public final class CheckpointShowCommand extends CliCommand {
         Checkpoints.Builder one =
                 response.getCheckpoints().toBuilder().clearValues().putValues(wanted, value);
         // A script gets the exact value. A terminal gets no control characters.
-        boolean isTerminal = context.layout().columns().isPresent();
+        boolean isTerminal = context.layout().isTerminal();
         context.printResult(
                 response.toBuilder().setCheckpoints(one), List.of(isTerminal ? SanitizedText.of(value) : value));
         return ExitStatus.OK.code();

@@ -175,9 +175,11 @@ public final class SwitchoverCommand extends PoolOperation {
                         .build());
         context.printEvent(() -> response, () -> {
             context.printWrapped(PrimaryMove.text(response.getOutlook()));
-            runningJob(before)
-                    .filter(job -> !interruptsJobs)
-                    .ifPresent(job -> context.printWrapped("Its job " + job + " is running, and may finish first."));
+            if (!interruptsJobs) {
+                runningJob(before)
+                        .ifPresent(
+                                job -> context.printWrapped("Its job " + job + " is running, and may finish first."));
+            }
             context.printWrapped("If " + response.getOutlook().getPrimary() + " doesn't stop within "
                     + DurationText.exact(before.getSettings().getDrainTimeoutMs()) + ", it stays primary.");
         });

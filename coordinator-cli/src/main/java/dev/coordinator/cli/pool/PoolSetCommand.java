@@ -11,7 +11,6 @@ import dev.coordinator.command.text.KeyValueList;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.command.text.Table;
 import dev.coordinator.command.text.Table.Cell;
-import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.command.text.TextWidth;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Pool;
@@ -91,7 +90,7 @@ public final class PoolSetCommand extends CliCommand {
         if (dryRun) {
             return dryRun(cluster, settings);
         }
-        if (context.layout().columns().isPresent() && !context.json() && !isConfirmed(cluster, settings)) {
+        if (context.layout().isTerminal() && !context.json() && !isConfirmed(cluster, settings)) {
             return ExitStatus.FAILED.code();
         }
         show(update(cluster, settings, false));
@@ -166,7 +165,7 @@ public final class PoolSetCommand extends CliCommand {
         if (changes.isEmpty()) {
             lines.add("These settings have these values already.");
         } else {
-            lines.addAll(changes.lines(new TextLayout(context.layout().columns(), false)));
+            lines.addAll(changes.lines(context.layout().plain()));
         }
         preview.consequences().forEach(sentence -> lines.addAll(wrapped(sentence)));
         return lines;

@@ -244,22 +244,18 @@ final class InventoryOptions {
             throw new UsageException(option + ": '" + name + "' can't be the name of a caller, because an access file"
                     + " would take it for yes or no.");
         }
-        Optional<InventoryCaller> existing = Optional.ofNullable(callers.get(name));
-        if (existing.filter(caller -> caller.kind() != kind).isPresent()) {
+        InventoryCaller existing = callers.get(name);
+        if (existing != null && existing.kind() != kind) {
             throw new UsageException(option + " " + name + ": a caller of another kind has this name.");
         }
+        InventoryCaller known = existing == null ? before.caller(name).orElse(null) : existing;
         List<String> usual = kind == CallerKind.APPLICATION ? List.of(name, name + "/*") : ALL_POOLS;
+        List<String> allowed = pools.orElse(known != null && known.kind() == kind ? known.pools() : usual);
         callers.put(
                 name,
-                new InventoryCaller(
-                        name,
-                        kind,
-                        pools.or(() -> existing.or(() -> before.caller(name))
-                                        .filter(caller -> caller.kind() == kind)
-                                        .map(InventoryCaller::pools))
-                                .orElse(usual),
-                        existing.map(InventoryCaller::token).orElseGet(AccessTokens::create),
-                        existing.map(InventoryCaller::oldToken).orElse(null)));
+                existing == null
+                        ? new InventoryCaller(name, kind, allowed, AccessTokens.create(), null)
+                        : new InventoryCaller(name, kind, allowed, existing.token(), existing.oldToken()));
     }
 
     static String name(String option, String name) {

@@ -171,10 +171,11 @@ final class NodeOptions {
 
     private static void requireConsistent(List<InventoryNode> nodes) {
         for (InventoryNode node : nodes) {
-            at(node.host(), node.port(), nodes.subList(0, nodes.indexOf(node))).ifPresent(other -> {
-                throw new UsageException(node.name() + ": node " + other.name() + " is at " + other.api()
-                        + " already, and uses three ports.");
-            });
+            Optional<InventoryNode> other = at(node.host(), node.port(), nodes.subList(0, nodes.indexOf(node)));
+            if (other.isPresent()) {
+                throw new UsageException(node.name() + ": node " + other.get().name() + " is at "
+                        + other.get().api() + " already, and uses three ports.");
+            }
         }
         for (InventoryNode node : nodes) {
             if (nodes.size() > 1
@@ -262,8 +263,11 @@ final class NodeOptions {
     }
 
     private static InventoryNode known(String option, String name, Map<String, InventoryNode> nodes) {
-        return Optional.ofNullable(nodes.get(name))
-                .orElseThrow(() -> new UsageException(option + ": there is no node '" + name + "'."));
+        InventoryNode node = nodes.get(name);
+        if (node == null) {
+            throw new UsageException(option + ": there is no node '" + name + "'.");
+        }
+        return node;
     }
 
     private static TcpEndpoint address(String option, String text) {

@@ -29,7 +29,7 @@ interface PushTransport {
                     context.timeout(),
                     () -> credentials,
                     Optional.of(ClientToken.from(() -> token)))) {
-                return client.callNode(node, SetupServiceGrpc.getPushRevisionMethod(), request, context.timeout());
+                return client.callNode(node, SetupServiceGrpc.getPushRevisionMethod(), request);
             }
         };
     }

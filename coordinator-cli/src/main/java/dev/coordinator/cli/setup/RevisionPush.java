@@ -253,18 +253,18 @@ final class RevisionPush {
         Status status = attempt.failure().getStatus();
         String reason = ErrorDetails.of(attempt.failure()).reason();
         String install = ". Install " + node.name() + ".node on its machine";
-        if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
-            PushVerdict verdict = reason.equals("REVISION_REFUSED") ? PushVerdict.REFUSED : PushVerdict.UNABLE;
-            return NodeResult.failed(node, verdict, String.valueOf(status.getDescription()));
-        }
-        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
-            return NodeResult.failed(node, PushVerdict.BUSY, attempt.description());
-        }
-        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            return NodeResult.failed(node, PushVerdict.UNABLE, "it " + OldNode.REFUSAL);
-        }
-        return attempt.isTlsFailure()
-                ? NodeResult.failed(node, PushVerdict.UNABLE, attempt.description() + install)
-                : NodeResult.failed(node, PushVerdict.MISSING, attempt.description());
+        return switch (status.getCode()) {
+            case FAILED_PRECONDITION ->
+                NodeResult.failed(
+                        node,
+                        reason.equals("REVISION_REFUSED") ? PushVerdict.REFUSED : PushVerdict.UNABLE,
+                        String.valueOf(status.getDescription()));
+            case RESOURCE_EXHAUSTED -> NodeResult.failed(node, PushVerdict.BUSY, attempt.description());
+            case UNIMPLEMENTED -> NodeResult.failed(node, PushVerdict.UNABLE, "it " + OldNode.REFUSAL);
+            default ->
+                attempt.isTlsFailure()
+                        ? NodeResult.failed(node, PushVerdict.UNABLE, attempt.description() + install)
+                        : NodeResult.failed(node, PushVerdict.MISSING, attempt.description());
+        };
     }
 }

@@ -100,14 +100,18 @@ final class SetupSteps {
 
     private void continueCaReplacement(CaStep done, boolean isPushed) {
         String push = isPushed ? " --push" : "";
-        if (done == CaStep.PREPARE) {
-            step("Only when every caller has its new connection file, give the nodes certificates of the new CA:");
-            command(setup() + " --replace-ca switch" + push);
-        } else if (done == CaStep.SWITCH) {
-            step("When all applications work, stop trusting the old CA:");
-            command(setup() + " --replace-ca finish" + push);
-        } else {
-            step("If a key was stolen, restart the nodes one by one. That ends connections that were opened with it.");
+        switch (done) {
+            case PREPARE -> {
+                step("Only when every caller has its new connection file, give the nodes certificates of the new CA:");
+                command(setup() + " --replace-ca switch" + push);
+            }
+            case SWITCH -> {
+                step("When all applications work, stop trusting the old CA:");
+                command(setup() + " --replace-ca finish" + push);
+            }
+            case FINISH ->
+                step(
+                        "If a key was stolen, restart the nodes one by one. That ends connections that were opened with it.");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.coordinator.cli.top;
 import dev.coordinator.cli.cluster.NodeTable;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
+import dev.coordinator.cli.top.ClusterSnapshot.ApplyRates;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
@@ -74,13 +75,14 @@ record ClusterHeader(ClusterSnapshot snapshot, TimePoint now, ZoneId zone, Scree
     }
 
     private String rates() {
-        return snapshot.applyRates()
-                .map(applyRates -> applyRates
-                                .checkIns()
-                                .map(checkIns -> perSecond(checkIns, "check-ins") + ", ")
-                                .orElse("")
-                        + perSecond(applyRates.entries(), "log entries") + " at " + applyRates.node())
+        if (snapshot.applyRates().isEmpty()) {
+            return "";
+        }
+        ApplyRates rates = snapshot.applyRates().get();
+        String checkIns = rates.checkIns()
+                .map(rate -> perSecond(rate, "check-ins") + ", ")
                 .orElse("");
+        return checkIns + perSecond(rates.entries(), "log entries") + " at " + rates.node();
     }
 
     private static String perSecond(double rate, String what) {

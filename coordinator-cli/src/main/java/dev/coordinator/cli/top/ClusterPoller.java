@@ -136,9 +136,10 @@ final class ClusterPoller {
         NodeRead<Pool> read = reader.getPool(name);
         DataSource source = recordSource(read);
         if (read.response().isEmpty()) {
-            return before.filter(details -> !read.notFound() && details.name().equals(name))
-                    .map(details -> details.markStale(read.errors()))
-                    .orElseGet(() -> PoolDetails.missing(name, source));
+            boolean isKnown = !read.notFound()
+                    && before.isPresent()
+                    && before.get().name().equals(name);
+            return isKnown ? before.get().markStale(read.errors()) : PoolDetails.missing(name, source);
         }
         ListInstancesRequest instancesRequest = ListInstancesRequest.newBuilder()
                 .setPool(name)

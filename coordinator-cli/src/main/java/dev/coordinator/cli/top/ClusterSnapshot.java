@@ -5,7 +5,6 @@ import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Instant;
@@ -116,17 +115,11 @@ record ClusterSnapshot(
         /** Rates of the leader if it responded both times, otherwise of another node that did; empty if none did. */
         static Optional<ApplyRates> between(List<NodeView> earlier, List<NodeView> later) {
             return later.stream()
-                    .sorted(Comparator.comparingInt(node -> isLeader(node) ? 0 : 1))
+                    .sorted(Comparator.comparingInt(node -> node.isLeader() ? 0 : 1))
                     .flatMap(node -> earlier.stream()
                             .filter(before -> before.nodeId().equals(node.nodeId()))
                             .flatMap(before -> of(before, node).stream()))
                     .findFirst();
-        }
-
-        private static boolean isLeader(NodeView node) {
-            return node.status()
-                    .filter(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER)
-                    .isPresent();
         }
 
         private static Optional<ApplyRates> of(NodeView before, NodeView after) {

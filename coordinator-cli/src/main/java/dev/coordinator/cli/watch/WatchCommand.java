@@ -133,7 +133,7 @@ public final class WatchCommand extends CliCommand {
         }
 
         private List<String> lines(String time, String pool, String kind, Style style, String sentence) {
-            String when = padded(shortened(time), terminal() ? TIME_WIDTH - DATE_WIDTH : TIME_WIDTH);
+            String when = padded(shortened(time), layout.isTerminal() ? TIME_WIDTH - DATE_WIDTH : TIME_WIDTH);
             String before = when + padded(SanitizedText.of(pool), POOL_WIDTH);
             List<String> lines = layout.hanging(
                     before + padded(kind, KIND_WIDTH), when.length(), SanitizedText.of(sentence), Style.PLAIN);
@@ -143,12 +143,8 @@ public final class WatchCommand extends CliCommand {
             return lines;
         }
 
-        private boolean terminal() {
-            return layout.columns().isPresent();
-        }
-
         private String shortened(String time) {
-            return terminal() && time.length() == TIME_WIDTH ? time.substring(DATE_WIDTH) : time;
+            return layout.isTerminal() && time.length() == TIME_WIDTH ? time.substring(DATE_WIDTH) : time;
         }
 
         private static String padded(String text, int width) {

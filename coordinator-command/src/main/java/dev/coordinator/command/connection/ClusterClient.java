@@ -174,7 +174,12 @@ public final class ClusterClient implements AutoCloseable {
         return pending.stream().map(PendingCall::await).toList();
     }
 
-    /** Sends a request to this node only, and waits this long. */
+    /** Sends a request to this node only, with the time limit of this client. */
+    public <Q, A> CallResult<A> callNode(Endpoint node, MethodDescriptor<Q, A> method, Q request) {
+        return callNode(node, method, request, timeout);
+    }
+
+    /** As above, but waits this long. */
     public <Q, A> CallResult<A> callNode(
             Endpoint node, MethodDescriptor<Q, A> method, Q request, Duration callTimeout) {
         return connectionTo(node).call(method, request, callTimeout).await();
@@ -264,10 +269,9 @@ public final class ClusterClient implements AutoCloseable {
                         .filter(wanted -> !wanted.isZero())
                         .orElse(ROUND_INTERVAL))
                 .min(Duration::compareTo);
-        return pause.map(Duration::toNanos)
-                .filter(nanos -> nanos + MIN_ROUND.toNanos() < endNanos - time.nanoTime())
-                .map(nanos -> sleep(time, Duration.ofNanos(nanos)))
-                .orElse(false);
+        return pause.isPresent()
+                && pause.get().plus(MIN_ROUND).toNanos() < endNanos - time.nanoTime()
+                && sleep(time, pause.get());
     }
 
     /** Pauses between two requests. Returns false if the thread was interrupted. */

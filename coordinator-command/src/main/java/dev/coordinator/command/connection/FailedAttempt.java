@@ -2,6 +2,7 @@ package dev.coordinator.command.connection;
 
 import com.google.common.base.Throwables;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.tls.TlsErrorMessages;
@@ -76,10 +77,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
 
     /** Whether the cluster may have executed the request, or may still execute it. */
     boolean mayHaveTakenEffect() {
-        return mayHaveBeenSent
-                && !hasNoLeader()
-                && !isNotLeader()
-                && !NODE_STALLED.equals(ErrorDetails.of(failure).reason());
+        return mayHaveBeenSent && !hasNoLeader() && !isNotLeader() && !NODE_STALLED.equals(errorReason());
     }
 
     /** Whether the rejection of a repeated change may result from the first attempt, which was executed. */
@@ -92,7 +90,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
 
     /** Whether the node is a follower, and only the leader can execute the request. */
     boolean isNotLeader() {
-        return NOT_LEADER.equals(ErrorDetails.of(failure).reason());
+        return NOT_LEADER.equals(errorReason());
     }
 
     /** Keeps the more informative of two attempts: an earlier error says more than a later timeout. */
@@ -112,7 +110,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     }
 
     boolean hasNoLeader() {
-        return NO_LEADER.equals(ErrorDetails.of(failure).reason());
+        return NO_LEADER.equals(errorReason());
     }
 
     /** Describes the failure for people, such as "connection refused". */
@@ -122,9 +120,14 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
 
     /** The failure with its kind. */
     public FailureReason reason() {
-        Optional<String> ofCluster = clusterProblem();
-        if (ofCluster.isPresent()) {
-            return new FailureReason(ReasonKind.OTHER, ofCluster.get());
+        String ofCluster = switch (errorReason()) {
+            case NO_LEADER -> "responds, but knows no leader";
+            case NOT_LEADER -> "responds, but is not the leader";
+            case OUTCOME_UNKNOWN -> "responds, but doesn't know the outcome";
+            default -> "";
+        };
+        if (!ofCluster.isEmpty()) {
+            return new FailureReason(ReasonKind.OTHER, ofCluster);
         }
         Optional<String> ofTls = TlsErrorMessages.suspected(failure);
         if (ofTls.isPresent()) {
@@ -141,22 +144,14 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         if (isOtherProtocol()) {
             return new FailureReason(ReasonKind.WRONG_ADDRESS, "not a coordinator's gRPC port");
         }
-        if (ErrorDetails.of(failure).reason().equals("REVOCATIONS_UNKNOWN")) {
+        if (errorReason().equals("REVOCATIONS_UNKNOWN")) {
             return new FailureReason(ReasonKind.NOT_ADDED, describeStatus());
         }
         return new FailureReason(isDenied() ? ReasonKind.DENIED : ReasonKind.OTHER, describeStatus());
     }
 
-    private Optional<String> clusterProblem() {
-        if (hasNoLeader()) {
-            return Optional.of("responds, but knows no leader");
-        }
-        if (isNotLeader()) {
-            return Optional.of("responds, but is not the leader");
-        }
-        return OUTCOME_UNKNOWN.equals(ErrorDetails.of(failure).reason())
-                ? Optional.of("responds, but doesn't know the outcome")
-                : Optional.empty();
+    private String errorReason() {
+        return ErrorDetails.of(failure).reason();
     }
 
     private String describeStatus() {
@@ -168,11 +163,8 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         if (hasKeepaliveFailed()) {
             return "no response to keepalive probes";
         }
-        if (status.getCode() == Status.Code.UNAVAILABLE
-                && (description.isEmpty() || description.equals("io exception"))) {
-            return "connection lost";
-        }
-        if (wasClosedWhileSending()) {
+        boolean isUnexplained = description.isEmpty() || description.equals("io exception");
+        if ((status.getCode() == Status.Code.UNAVAILABLE && isUnexplained) || wasClosedWhileSending()) {
             return "connection lost";
         }
         return description.isEmpty() ? status.getCode().toString() : description;
@@ -204,16 +196,15 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
 
         /** Returns a reason such as "there is no such file"; empty for unknown errors. */
         static Optional<FailureReason> of(Endpoint endpoint, Throwable failure) {
-            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-                if (cause instanceof SocketException) {
-                    String message = String.valueOf(cause.getMessage());
-                    Optional<SocketErrorText> explanation = EXPLANATIONS.stream()
-                            .filter(each -> message.contains(each.systemMessage()))
-                            .findFirst();
-                    if (explanation.isPresent()) {
-                        return explanation.map(known -> new FailureReason(
-                                known.kind(),
-                                endpoint instanceof UnixEndpoint ? known.forUnixSocket() : known.forTcp()));
+            for (Throwable cause : Throwables.getCausalChain(failure)) {
+                for (SocketErrorText known : EXPLANATIONS) {
+                    if (cause instanceof SocketException
+                            && String.valueOf(cause.getMessage()).contains(known.systemMessage())) {
+                        String text = switch (endpoint) {
+                            case TcpEndpoint _ -> known.forTcp();
+                            case UnixEndpoint _ -> known.forUnixSocket();
+                        };
+                        return Optional.of(new FailureReason(known.kind(), text));
                     }
                 }
             }

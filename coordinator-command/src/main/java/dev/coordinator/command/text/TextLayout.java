@@ -32,6 +32,15 @@ public record TextLayout(OptionalInt columns, boolean colours) {
                 && !environment.getOrDefault("TERM", "").equals("dumb");
     }
 
+    public boolean isTerminal() {
+        return columns.isPresent();
+    }
+
+    /** The same width without colours, for a question, which is plain text. */
+    public TextLayout plain() {
+        return new TextLayout(columns, false);
+    }
+
     /** The text, cut to the width of the terminal. */
     public String cut(String line) {
         return columns.isPresent() ? TextWidth.fit(line, columns.getAsInt()) : line;
