@@ -210,7 +210,7 @@ final class CommandRegistry {
     }
 
     void addAll(CommandLine root) {
-        add(root, name -> true);
+        add(root, _ -> true);
         HelpLayout.groupCommands(root);
     }
 

@@ -53,7 +53,7 @@ public record Coordctl(Environment environment) {
      */
     int run(String... arguments) {
         CommandLineSetup named =
-                new CommandLineSetup((failure, words) -> withAllCommands().execute(words));
+                new CommandLineSetup((_, words) -> withAllCommands().execute(words));
         return named.commands.addNamed(named.root, arguments)
                 ? named.execute(arguments)
                 : withAllCommands().execute(arguments);
@@ -152,7 +152,7 @@ public record Coordctl(Environment environment) {
                     .setColorScheme(CommandLine.Help.defaultColorScheme(
                             environment.layout().colours() ? Ansi.ON : Ansi.OFF))
                     .setExecutionStrategy(new SystemRequirements(OperatingSystem.current()))
-                    .setExecutionExceptionHandler((failure, command, parsed) -> reportFailure(failure, parsed))
+                    .setExecutionExceptionHandler((failure, _, parsed) -> reportFailure(failure, parsed))
                     .setParameterExceptionHandler(onParameterError);
         }
     }
@@ -161,7 +161,8 @@ public record Coordctl(Environment environment) {
         SilentLogging.configure();
         Environment environment = ProcessEnvironment.current();
         startBackgroundTasks(environment);
-        ProcessEnvironment.exit(new Coordctl(environment).run(InheritedProcessState.arguments(arguments)));
+        int status = new Coordctl(environment).run(InheritedProcessState.arguments(arguments));
+        System.exit(ProcessEnvironment.statusAfterOutput(status));
     }
 
     static void startBackgroundTasks(Environment environment) {
@@ -260,7 +261,7 @@ public record Coordctl(Environment environment) {
             if (failure instanceof UnmatchedArgumentException unmatched
                     && !unmatched.getUnmatched().isEmpty()) {
                 CommandSpec command = failure.getCommandLine().getCommandSpec();
-                String word = unmatched.getUnmatched().get(0);
+                String word = unmatched.getUnmatched().getFirst();
                 return unmatched.isUnknownOption() ? unknownOption(command, word) : unexpectedArgument(command, word);
             }
             return String.join(" ", String.valueOf(failure.getMessage()).lines().toList());

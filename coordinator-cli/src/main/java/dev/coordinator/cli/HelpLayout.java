@@ -110,7 +110,7 @@ final class HelpLayout {
         for (String line : lines) {
             boolean isText = !line.isBlank() && !line.startsWith(INDENT);
             if (isText && inParagraph) {
-                joined.add(joined.remove(joined.size() - 1) + " " + line);
+                joined.add(joined.removeLast() + " " + line);
             } else {
                 joined.add(line);
             }

@@ -7,28 +7,26 @@ import dev.coordinator.command.TzVariable;
 import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.time.Time;
-import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOError;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Environment of the running process: standard streams, variables, terminal and signals. */
 public final class ProcessEnvironment {
 
     /**
      * System property with the terminal's width, set by the launch script if standard output is a terminal. Java can't
-     * tell: {@code System.console()} also depends on standard input, and its behaviour changes between releases.
+     * tell: {@code System.console()} also depends on standard input.
      */
     private static final String COLUMNS = "coordctl.columns";
 
@@ -44,8 +42,6 @@ public final class ProcessEnvironment {
 
     private static final int PIPE = 0010000;
     private static final int SOCKET = 0140000;
-
-    private static volatile boolean interrupted;
 
     private static volatile Optional<IOException> outputFailure = Optional.empty();
 
@@ -81,27 +77,13 @@ public final class ProcessEnvironment {
     }
 
     private static void onInterrupt(Runnable action) {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            interrupted = true;
-                            action.run();
-                        },
-                        "coordctl-stop"));
-    }
-
-    /**
-     * Exits with this status, or with that of the signal that is ending the process. In Java 17 a status other than 0
-     * could replace the signal's; 0 waits for it.
-     */
-    static void exit(int status) {
-        System.exit(interrupted ? 0 : statusAfterOutput(status));
+        Runtime.getRuntime().addShutdownHook(new Thread(action, "coordctl-stop"));
     }
 
     /**
      * Reports a failure if the output could not be written: a script must not mistake incomplete output for complete.
      */
-    private static int statusAfterOutput(int status) {
+    static int statusAfterOutput(int status) {
         if (outputFailure.isEmpty()) {
             return status;
         }
@@ -140,7 +122,7 @@ public final class ProcessEnvironment {
             try {
                 int type = (int) Files.getAttribute(OUTPUT, "unix:mode") & FILE_TYPE;
                 return type == PIPE || type == SOCKET;
-            } catch (IOException | UnsupportedOperationException e) {
+            } catch (IOException | UnsupportedOperationException _) {
                 return false;
             }
         }
@@ -163,24 +145,23 @@ public final class ProcessEnvironment {
     }
 
     private static Optional<String> hostName() {
-        Optional<String> given = Stream.of("HOSTNAME", "COMPUTERNAME")
-                .flatMap(variable -> Optional.ofNullable(System.getenv(variable)).stream())
-                .filter(name -> !name.isEmpty())
-                .findFirst();
-        return given.or(() -> {
-            try {
-                return Optional.of(Files.readString(KERNEL_HOST_NAME).strip());
-            } catch (IOException e) {
-                return Optional.empty();
+        for (String variable : List.of("HOSTNAME", "COMPUTERNAME")) {
+            String name = System.getenv().getOrDefault(variable, "");
+            if (!name.isEmpty()) {
+                return Optional.of(name);
             }
-        });
+        }
+        try {
+            return Optional.of(Files.readString(KERNEL_HOST_NAME).strip());
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<String> readLine() {
         try {
-            return Optional.ofNullable(
-                    new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine());
-        } catch (IOException e) {
+            return Optional.ofNullable(IO.readln());
+        } catch (IOError _) {
             return Optional.empty();
         }
     }

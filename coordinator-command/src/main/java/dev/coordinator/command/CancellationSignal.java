@@ -29,7 +29,7 @@ public final class CancellationSignal {
     public boolean sleep(Duration pause) {
         try {
             return !time.await(pause, cancelled::await);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             cancelled.countDown();
             return false;

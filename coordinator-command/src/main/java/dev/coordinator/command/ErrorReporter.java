@@ -87,7 +87,7 @@ public record ErrorReporter(CommandContext context) {
         List<String> rules =
                 details.violations().stream().map(ViolationFormatter::format).toList();
         String description = status.getDescription() == null ? "" : status.getDescription();
-        String message = rules.isEmpty() ? description : rules.size() == 1 ? rules.get(0) : "";
+        String message = rules.isEmpty() ? description : rules.size() == 1 ? rules.getFirst() : "";
         context.printError("Request failed (" + Formats.fromEnum(status.getCode()) + ")"
                 + (message.isEmpty() ? "" : ": " + message));
         if (rules.size() > 1) {

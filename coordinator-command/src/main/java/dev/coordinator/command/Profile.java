@@ -75,7 +75,7 @@ record Profile(Map<String, OptionValue> optionValues) {
             }
             if (text.startsWith("[") && text.endsWith("]")) {
                 String name = text.substring(1, text.length() - 1).strip();
-                profile = profiles.computeIfAbsent(name, absent -> new HashMap<>());
+                profile = profiles.computeIfAbsent(name, _ -> new HashMap<>());
             } else {
                 set(profile, text, path + ":" + number);
             }

@@ -252,7 +252,7 @@ final class ResolvedOptions {
                 .or(() -> namesOtherNodes ? Optional.empty() : variable(ConnectionFile.VARIABLE))
                 .map(given -> {
                     String value = given.value().startsWith("~/") ? path(given).toString() : given.value();
-                    ConnectionFile file = parsed(given, text -> ConnectionFile.of(value));
+                    ConnectionFile file = parsed(given, _ -> ConnectionFile.of(value));
                     String source = file.tls().authorities().map(Path::toString).orElse(given.source());
                     return new NamedConnection(source, file);
                 });

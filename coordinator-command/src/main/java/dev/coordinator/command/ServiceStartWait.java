@@ -89,7 +89,7 @@ public record ServiceStartWait(String host, Time time, BooleanSupplier isCancell
                 notices.accept(
                         "coordctl: Waiting until the service runs on " + host + ". Ctrl-C stops only this command.");
             }
-        } while (pause());
+        } while (ClusterClient.sleep(time, PAUSE) && !isCancelled.getAsBoolean());
         return unknown(latest, ExitStatus.FAILED, "the command was interrupted");
     }
 
@@ -115,16 +115,5 @@ public record ServiceStartWait(String host, Time time, BooleanSupplier isCancell
 
     private boolean hasPassed(Duration limit, long sinceNanos) {
         return time.since(sinceNanos).compareTo(limit) >= 0;
-    }
-
-    /** Returns whether the wait continues. */
-    private boolean pause() {
-        try {
-            time.sleep(PAUSE);
-            return !isCancelled.getAsBoolean();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 }

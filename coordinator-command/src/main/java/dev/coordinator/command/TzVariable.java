@@ -71,7 +71,7 @@ public record TzVariable(String value) {
                     .sorted()
                     .filter(each -> isCopy(file, DATABASE.resolve(each)))
                     .findFirst();
-        } catch (IOException | InvalidPathException e) {
+        } catch (IOException | InvalidPathException _) {
             return Optional.empty();
         }
     }
@@ -80,7 +80,7 @@ public record TzVariable(String value) {
     private static boolean isCopy(Path file, Path original) {
         try {
             return Files.size(file) == Files.size(original) && Files.mismatch(file, original) < 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

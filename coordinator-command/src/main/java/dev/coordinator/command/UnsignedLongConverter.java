@@ -10,7 +10,7 @@ public final class UnsignedLongConverter implements ITypeConverter<Long> {
     public Long convert(String value) {
         try {
             return Long.parseUnsignedLong(value);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw new TypeConversionException("'" + value + "' is not a whole number from 0 to 18446744073709551615");
         }
     }

@@ -1,12 +1,11 @@
 package dev.coordinator.cli.backup;
 
-import com.google.common.collect.Lists;
+import dev.coordinator.command.PrivateFiles;
 import dev.coordinator.command.text.Formats;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -41,10 +40,7 @@ final class BackupFolder {
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw new FileSystemException(path.toString(), null, "is no folder, which --keep needs");
         }
-        if (!Files.exists(path)) {
-            Files.createDirectories(
-                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        }
+        PrivateFiles.createFolder(path);
         this.path = path;
     }
 
@@ -99,7 +95,7 @@ final class BackupFolder {
         backups.sort(Comparator.comparingLong(StoredBackup::logIndex));
         List<Path> foreign = new ArrayList<>();
         StoredBackup next = newest;
-        for (StoredBackup backup : Lists.reverse(backups)) {
+        for (StoredBackup backup : backups.reversed()) {
             if (newest.continues(backup) || next.continues(backup)) {
                 next = backup;
             } else {
@@ -108,7 +104,7 @@ final class BackupFolder {
         }
         if (!foreign.isEmpty()) {
             throw new UnexpectedBackupException("it doesn't continue " + Formats.count(foreign.size(), "backup")
-                    + " in this folder, of which the latest is " + foreign.get(0)
+                    + " in this folder, of which the latest is " + foreign.getFirst()
                     + ". The cluster was probably created again. If it should have its earlier data, restore that"
                     + " backup. Otherwise move the earlier backups out of the folder.");
         }
@@ -129,8 +125,6 @@ final class BackupFolder {
 
     /** The message says what keeps the new backup from replacing older ones, and what to do. */
     static final class UnexpectedBackupException extends IOException {
-
-        private static final long serialVersionUID = 1;
 
         UnexpectedBackupException(String message) {
             super(message);

@@ -33,7 +33,7 @@ record StoredBackup(Path file, BackupHeader header, BackupEnd end) {
             BackupRecord last =
                     RecordFraming.read(in).filter(BackupRecord::hasEnd).orElseThrow(RecordFraming::damaged);
             return new StoredBackup(file, first.getHeader(), last.getEnd());
-        } catch (EOFException | InvalidProtocolBufferException e) {
+        } catch (EOFException | InvalidProtocolBufferException _) {
             throw RecordFraming.damaged();
         }
     }

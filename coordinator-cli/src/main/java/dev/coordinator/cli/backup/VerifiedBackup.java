@@ -239,8 +239,6 @@ public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens
     /** Exception for a file or a stream that is not a complete, valid backup; the message says why. */
     static final class InvalidBackupException extends IOException {
 
-        private static final long serialVersionUID = 1;
-
         InvalidBackupException(String message) {
             super(message);
         }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Environment of a benchmark: a cluster without other pools, unless the user permits them. The pools of the benchmark
@@ -38,17 +39,12 @@ final class BenchEnvironment {
         this.progress = new ProgressBar(context);
     }
 
-    @FunctionalInterface
-    interface Workload {
-        BenchReport measure(BenchEnvironment environment);
-    }
-
     /**
      * Runs a benchmark, prints its report and deletes its pools.
      *
      * @param amongOthers whether the cluster may have other pools
      */
-    static ExitStatus run(CommandContext context, boolean amongOthers, Workload bench) {
+    static ExitStatus run(CommandContext context, boolean amongOthers, Function<BenchEnvironment, BenchReport> bench) {
         try (ClusterClient cluster = context.clusterClient()) {
             BenchPools pools = new BenchPools(cluster, context.userAtHost());
             Optional<String> foreign = amongOthers ? Optional.empty() : pools.findForeign();
@@ -64,9 +60,9 @@ final class BenchEnvironment {
         }
     }
 
-    private ExitStatus run(Workload bench, BenchPools pools) {
+    private ExitStatus run(Function<BenchEnvironment, BenchReport> bench, BenchPools pools) {
         try {
-            BenchReport report = bench.measure(this);
+            BenchReport report = bench.apply(this);
             progress.clear();
             context.printResult(report.json(), report.lines(context.layout()));
             return report.latencyRecorder().responses() == 0 ? ExitStatus.FAILED : ExitStatus.OK;
@@ -154,8 +150,6 @@ final class BenchEnvironment {
 
     /** Exception for a benchmark that could not be run; the message is for people. */
     static final class BenchException extends RuntimeException {
-
-        private static final long serialVersionUID = 1L;
 
         BenchException(String message) {
             super(message);

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.bench;
 
+import com.google.common.collect.Lists;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.command.connection.CallResult;
 import dev.coordinator.command.connection.ClusterClient;
@@ -77,12 +78,12 @@ record BenchPools(ClusterClient cluster, String requestedBy) {
      * @return number of pools that could not be deleted
      */
     int delete(String prefix, LongConsumer progress) {
-        Endpoint node = cluster.endpointsByLastResponse().get(0);
+        Endpoint node = cluster.endpointsByLastResponse().getFirst();
         long gone = 0;
         List<String> left = names(prefix);
         for (int round = 0; round < ROUNDS && !left.isEmpty(); round++) {
-            for (int from = 0; from < left.size(); from += DELETE_BATCH_SIZE) {
-                gone += delete(node, left.subList(from, Math.min(left.size(), from + DELETE_BATCH_SIZE)));
+            for (List<String> batch : Lists.partition(left, DELETE_BATCH_SIZE)) {
+                gone += delete(node, batch);
                 progress.accept(gone);
             }
             left = names(prefix);

@@ -318,7 +318,7 @@ public final class FailoverBenchCommand extends CliCommand {
             Optional<PrimaryNotified> awaitPrimary(Duration timeout) {
                 try {
                     return time.poll(notifications, timeout);
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                     return Optional.empty();
                 }
@@ -326,7 +326,7 @@ public final class FailoverBenchCommand extends CliCommand {
 
             /** Whether all instances are registered, so that any of them can become primary. */
             boolean areAllRegistered() {
-                return List.copyOf(members.values()).stream().allMatch(Membership::isRegistered);
+                return members.values().stream().allMatch(Membership::isRegistered);
             }
 
             void resign(String instance) {

@@ -25,7 +25,7 @@ final class LatencyRecorder {
 
     /** Records a wait without a response; it counts among the latencies. */
     void recordWait(long nanos) {
-        latencies.recordValue(Math.min(Math.max(0, nanos), MAX_NANOS));
+        latencies.recordValue(Math.clamp(nanos, 0, MAX_NANOS));
     }
 
     void failed(String why, long times) {

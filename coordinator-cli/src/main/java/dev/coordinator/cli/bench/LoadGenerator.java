@@ -65,7 +65,7 @@ final class LoadGenerator implements AutoCloseable {
             ends.add(loadWorkers.get(worker).run(share(loadPhase, worker)));
         }
         var ticks = ticker.scheduleAtFixedRate(
-                () -> loadWorkers.forEach(loadPhase.isPaced() ? LoadWorker::tick : loadWorker -> {}),
+                () -> loadWorkers.forEach(loadPhase.isPaced() ? LoadWorker::tick : _ -> {}),
                 LoadPhase.TICK_NANOS,
                 LoadPhase.TICK_NANOS,
                 TimeUnit.NANOSECONDS);
@@ -166,7 +166,7 @@ final class LoadGenerator implements AutoCloseable {
             }
             long after = sent * period.toNanos();
             long tick = Math.min(TICK_NANOS, period.toNanos());
-            return beginNanos + (after + tick - 1) / tick * tick;
+            return beginNanos + Math.ceilDiv(after, tick) * tick;
         }
     }
 }

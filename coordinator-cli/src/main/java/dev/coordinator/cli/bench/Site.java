@@ -62,7 +62,7 @@ final class Site implements AutoCloseable {
     }
 
     int pools() {
-        return (instances.size() + INSTANCES_PER_POOL - 1) / INSTANCES_PER_POOL;
+        return Math.ceilDiv(instances.size(), INSTANCES_PER_POOL);
     }
 
     SiteTotals totals() {

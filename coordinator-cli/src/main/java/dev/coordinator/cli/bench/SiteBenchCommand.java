@@ -123,12 +123,12 @@ public final class SiteBenchCommand extends CliCommand {
                         "Only " + site.totals().served() + " of " + instances + " instances could check in: "
                                 + String.join("; ", start.failures().keySet()));
             }
-            site.run(warmUp, totals -> false, progress(environment, "warming up"));
+            site.run(warmUp, _ -> false, progress(environment, "warming up"));
             report = measurement.measure(
                     describe(),
                     "check-in",
                     duration,
-                    () -> site.run(duration, totals -> false, progress(environment, "measuring")));
+                    () -> site.run(duration, _ -> false, progress(environment, "measuring")));
         }
         SiteTotals totals = site.totals();
         if (totals.unexpected().isPresent()) {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.bench;
 
+import com.google.common.collect.Maps;
 import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.client.Endpoint;
@@ -21,7 +22,6 @@ import io.grpc.Status;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -79,8 +79,7 @@ public final class WatcherBenchCommand extends CliCommand {
     private BenchReport measure(BenchEnvironment environment) {
         List<SimulatedInstance> instances =
                 load.simulatedInstances(environment.prefix()).subList(0, load.pools);
-        Map<String, SimulatedInstance> firsts = new HashMap<>();
-        instances.forEach(instance -> firsts.put(instance.pool(), instance));
+        Map<String, SimulatedInstance> firsts = Maps.uniqueIndex(instances, SimulatedInstance::pool);
         List<Endpoint> nodes = environment.endpoints(load.nodes);
         try (WatcherLoad watches = new WatcherLoad(
                         environment.cluster(), nodes, load.connections, watchers, environment.prefix(), firsts);
@@ -99,9 +98,6 @@ public final class WatcherBenchCommand extends CliCommand {
                     + " per second";
             return new Measurement(environment)
                     .measure(what, "notification", Duration.ofDays(1), () -> runPhase(environment, generator, watches));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("Interrupted.");
         }
     }
 
@@ -114,7 +110,7 @@ public final class WatcherBenchCommand extends CliCommand {
         LatencyRecorder checkIns = generator.runPhase(
                 loadPhase, new Measurement(environment).countProgress(load.pools, "pools have a primary"));
         int expected = Math.toIntExact(checkIns.responses() * watchers);
-        boolean all = awaitNotifications(watches, expected);
+        boolean all = watches.awaitNotifications(expected, LoadWorker.FINAL_RESPONSE_TIMEOUT);
         LatencyRecorder latencies = watches.latencies();
         if (!all) {
             latencies.failed(
@@ -123,15 +119,6 @@ public final class WatcherBenchCommand extends CliCommand {
         }
         checkIns.failures().forEach(latencies::failed);
         return latencies;
-    }
-
-    private static boolean awaitNotifications(WatcherLoad watches, int expected) {
-        try {
-            return watches.awaitNotifications(expected, LoadWorker.FINAL_RESPONSE_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     /**
@@ -182,13 +169,14 @@ public final class WatcherBenchCommand extends CliCommand {
          * Waits until all watches have received the current state. Returns false after this time, or if a watch has
          * failed.
          */
-        boolean awaitSynced(Duration timeout) throws InterruptedException {
-            return time.await(timeout, synced::await) && failure().isEmpty();
+        boolean awaitSynced(Duration timeout) {
+            return time.awaitUninterruptibly(timeout, synced::await)
+                    && failure().isEmpty();
         }
 
         /** Waits for this number of notifications, over all watches. Returns false after this time. */
-        boolean awaitNotifications(int count, Duration timeout) throws InterruptedException {
-            return time.await(timeout, (amount, unit) -> notifications.tryAcquire(count, amount, unit));
+        boolean awaitNotifications(int count, Duration timeout) {
+            return time.awaitUninterruptibly(timeout, (amount, unit) -> notifications.tryAcquire(count, amount, unit));
         }
 
         /** Reason for the end of a watch; empty if none has ended. */

@@ -29,35 +29,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Collector that queries the cluster and adds the responses to a bundle. */
-final class BundleCollector {
+record BundleCollector(ClusterClient cluster, BundleContents contents) {
 
     private static final int MAX_PROBLEM_POOLS = 30;
     private static final int MAX_POOLS = 2_000;
     private static final int MAX_INSTANCES = 500;
 
-    private final ClusterClient cluster;
-    private final BundleContents contents;
-    private Map<String, Endpoint> endpointsByNode = Map.of();
-
-    BundleCollector(ClusterClient cluster, BundleContents contents) {
-        this.cluster = cluster;
-        this.contents = contents;
-    }
-
     void collect(InspectionData data) {
         ClusterStatus clusterStatus = ClusterStatus.collect(cluster);
-        endpointsByNode = clusterStatus.endpointsByNode();
         DoctorReport report = DoctorReport.of(data);
-        contents.add("doctor.txt", "Findings of 'coordctl doctor'.", lines(report.lines(TextLayout.NONE)));
+        contents.add(
+                "doctor.txt",
+                "Findings of 'coordctl doctor'.",
+                String.join("\n", report.lines(TextLayout.NONE)) + "\n");
         contents.add("doctor.json", "The same as JSON.", MessageJson.pretty(report.json()));
         contents.add("status.json", "Status of each node, and of the cluster as a whole.", status(data.later()));
         contents.add(
                 "status-before.json",
                 "The same, " + data.elapsed().toMillis() + " ms earlier.",
                 status(data.earlier()));
-        metrics(data);
+        metrics(data, clusterStatus);
         pools(data);
-        Optional<Endpoint> node = clusterStatus.mostAdvanced().map(endpointsByNode::get);
+        Optional<Endpoint> node = clusterStatus.mostAdvanced().flatMap(clusterStatus::respondingAt);
         List<String> problemPools = report.poolsWithFindings();
         if (node.isEmpty()) {
             contents.omit("histories and instances: no node responds");
@@ -81,12 +74,15 @@ final class BundleCollector {
     }
 
     /** Metrics of each node separately: a sum would hide which node has a problem. */
-    private void metrics(InspectionData data) {
+    private void metrics(InspectionData data, ClusterStatus clusterStatus) {
         Map<Endpoint, String> names = new LinkedHashMap<>();
         for (NodeView node : data.later()) {
             String name = "metrics/" + fileName(node.name()) + ".txt";
             if (node.status().isPresent()) {
-                names.put(endpointOf(node), name);
+                // With a tunnel or a Unix domain socket, a node responds at another address than the listed one.
+                names.put(
+                        clusterStatus.respondingAt(node.nodeId()).orElseGet(() -> Endpoint.parse(node.apiAddress())),
+                        name);
             } else {
                 contents.omit(name + ": " + node.error());
             }
@@ -172,20 +168,7 @@ final class BundleCollector {
                         () -> contents.omit(name + ": " + result.error()));
     }
 
-    /**
-     * The endpoint at which a node responds, which may differ from its listed address, for example with a tunnel or a
-     * Unix domain socket.
-     */
-    private Endpoint endpointOf(NodeView node) {
-        Endpoint endpoint = endpointsByNode.get(node.nodeId());
-        return endpoint == null ? Endpoint.parse(node.apiAddress()) : endpoint;
-    }
-
     private static String status(List<NodeView> nodes) {
         return MessageJson.pretty(ClusterStatus.json(QuorumStatus.of(nodes), nodes));
-    }
-
-    private static String lines(List<String> lines) {
-        return String.join("\n", lines) + "\n";
     }
 }

@@ -50,6 +50,8 @@ import picocli.CommandLine.Option;
         })
 public final class BundleCommand extends CliCommand {
 
+    private static final String CONFIGURATION_ENTRY = "node/configuration.yaml";
+    private static final String LOG_ENTRY = "node/log.txt";
     private static final Duration SPAN = Duration.ofSeconds(2);
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -131,38 +133,32 @@ public final class BundleCommand extends CliCommand {
     private void addHostsFiles(BundleContents contents) {
         NodeHostFiles host = new NodeHostFiles(context.time(), context.root(), context.environmentVariable("PATH"));
         Path configuration = config == null ? host.configuration() : config;
-        add(
-                new HostText("node/configuration.yaml", "The node's configuration", configuration.toString()),
-                "--config",
-                config != null,
-                () -> NodeHostFiles.readConfiguration(configuration),
-                contents);
-        add(
-                new HostText(
-                        "node/log.txt",
-                        "The end of what the node logged",
-                        log == null ? "the journal" : log.toString()),
-                "--log",
-                log != null,
-                () -> log == null ? host.journal() : NodeHostFiles.tail(log),
-                contents);
+        try {
+            contents.add(
+                    CONFIGURATION_ENTRY,
+                    "The node's configuration, from " + configuration + ".",
+                    NodeHostFiles.readConfiguration(configuration));
+        } catch (IOException failed) {
+            contents.omit(
+                    CONFIGURATION_ENTRY + ": " + describeUnread("--config", config, configuration.toString(), failed));
+        }
+        String logSource = log == null ? "the journal" : log.toString();
+        try {
+            String text = log == null ? host.journal() : NodeHostFiles.tail(log);
+            contents.add(LOG_ENTRY, "The end of what the node logged, from " + logSource + ".", text);
+        } catch (IOException failed) {
+            contents.omit(LOG_ENTRY + ": " + describeUnread("--log", log, logSource, failed));
+        }
     }
 
-    /**
-     * Adds a text. A file that the user has named must be readable: otherwise this fails before any request is sent. A
-     * default file may be missing.
-     */
-    private static void add(HostText text, String option, boolean named, TextSource reader, BundleContents contents) {
-        try {
-            contents.add(text.name(), text.about() + ", from " + text.source() + ".", reader.read());
-        } catch (IOException failed) {
-            String problem = text.source() + " can't be read: " + TextFiles.reason(failed);
-            if (named) {
-                throw new UsageException(option + ": " + problem + ".");
-            }
-            contents.omit(text.name() + ": " + problem + "; set another file with " + option
-                    + ". Each node's log is on its own host: run this command there too");
+    /** A default file may be missing. A file that the user has named must be readable, or no request is sent. */
+    private static String describeUnread(String option, @Nullable Path named, String source, IOException failure) {
+        String problem = source + " can't be read: " + TextFiles.reason(failure);
+        if (named != null) {
+            throw new UsageException(option + ": " + problem + ".");
         }
+        return problem + "; set another file with " + option
+                + ". Each node's log is on its own host: run this command there too";
     }
 
     private String versions() {
@@ -170,18 +166,6 @@ public final class BundleCommand extends CliCommand {
                 + System.getProperty("os.name")
                 + " " + System.getProperty("os.version") + " " + System.getProperty("os.arch") + "\nendpoints from "
                 + context.endpointsSource() + "\n";
-    }
-
-    /**
-     * Text file of this host.
-     *
-     * @param name in the bundle
-     * @param source where it is read
-     */
-    private record HostText(String name, String about, String source) {}
-
-    private interface TextSource {
-        String read() throws IOException;
     }
 
     /**

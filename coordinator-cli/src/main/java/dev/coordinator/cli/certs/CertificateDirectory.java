@@ -2,15 +2,14 @@ package dev.coordinator.cli.certs;
 
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.command.PrivateFiles;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.text.internal.PemBlock;
 import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -148,7 +147,7 @@ public record CertificateDirectory(Path path) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             for (List<?> each : names == null ? List.<List<?>>of() : names) {
-                int kind = each.get(0) instanceof Integer number ? number : -1;
+                int kind = each.getFirst() instanceof Integer number ? number : -1;
                 if (kind == GeneralName.dNSName || kind == GeneralName.iPAddress) {
                     hosts.add(String.valueOf(each.get(1)));
                 }
@@ -166,7 +165,7 @@ public record CertificateDirectory(Path path) {
             throw new IOException(file + " is not a file");
         }
         try {
-            return PemFile.certificates(TextFiles.read(file)).get(0);
+            return PemFile.certificates(TextFiles.read(file)).getFirst();
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is not a certificate: " + e.getMessage(), e);
         }
@@ -174,8 +173,7 @@ public record CertificateDirectory(Path path) {
 
     public void create() throws IOException {
         if (!Files.isDirectory(path)) {
-            Files.createDirectories(
-                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            PrivateFiles.createFolder(path);
             DurableFiles.syncParent(path);
         }
     }
@@ -190,8 +188,8 @@ public record CertificateDirectory(Path path) {
         if (!replace && has(name)) {
             throw new FileAlreadyExistsException(certificate(name).toString());
         }
-        write(key(name), PemBlock.write("PRIVATE KEY", key.getEncoded()), "rw-------");
-        write(certificate(name), PemBlock.write("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
+        PrivateFiles.replace(key(name), PemBlock.write("PRIVATE KEY", key.getEncoded()));
+        PrivateFiles.replaceCertificate(certificate(name), PemBlock.write("CERTIFICATE", certificate.getEncoded()));
     }
 
     /** The file that a browser imports in place of the CA. */
@@ -206,7 +204,7 @@ public record CertificateDirectory(Path path) {
             return;
         }
         try {
-            write(browserRoot(), PemBlock.write("CERTIFICATE", root.signedBy(authority())), "rw-r--r--");
+            PrivateFiles.replaceCertificate(browserRoot(), PemBlock.write("CERTIFICATE", root.signedBy(authority())));
         } catch (OperatorCreationException failed) {
             throw new GeneralSecurityException(browserRoot() + " could not be signed", failed);
         }
@@ -222,10 +220,5 @@ public record CertificateDirectory(Path path) {
         } catch (IllegalArgumentException damaged) {
             return new byte[0];
         }
-    }
-
-    private static void write(Path file, String text, String permissions) throws IOException {
-        DurableFiles.writeAtomically(
-                DurableFiles.regularTarget(file), text.getBytes(StandardCharsets.US_ASCII), permissions);
     }
 }

@@ -1,7 +1,6 @@
 package dev.coordinator.cli.certs;
 
 import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.CommonOptions;
@@ -207,9 +206,7 @@ public final class CertsCommand extends CliCommand {
         return new JsonObjectBuilder()
                 .with("name", subject.name())
                 .with("node", subject.isNode())
-                .with(
-                        "hosts",
-                        Values.of(subject.hosts().stream().map(Values::of).toList()))
+                .withTexts("hosts", subject.hosts())
                 .with("certificate", directory.certificate(subject.name()).toString())
                 .with("key", directory.key(subject.name()).toString())
                 .build();

@@ -13,7 +13,7 @@ import dev.coordinator.v1.StatusResponse;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
-/** Command that changes the nodes of the cluster on behalf of an operator. The short ones are in this file. */
+/** Command that changes the nodes of the cluster on behalf of an operator. */
 public abstract class ClusterOperation extends CliCommand {
 
     @Mixin

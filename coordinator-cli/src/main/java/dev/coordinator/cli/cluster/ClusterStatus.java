@@ -113,6 +113,11 @@ public final class ClusterStatus {
         return Collections.unmodifiableMap(endpointsByNode);
     }
 
+    /** The statuses of the nodes that have responded, in the order of {@link #nodes}. */
+    List<StatusResponse> responses() {
+        return nodes().stream().flatMap(node -> node.status().stream()).toList();
+    }
+
     /** All known nodes, those with problems first. */
     public List<NodeView> nodes() {
         List<NodeView> nodes = new ArrayList<>();
@@ -211,6 +216,11 @@ public final class ClusterStatus {
         return quorum.hasQuorum() ? quorum.leader() : "";
     }
 
+    /** 0 without a leader that has responded. */
+    long term() {
+        return leaderStatus().map(StatusResponse::getTerm).orElse(0L);
+    }
+
     Optional<StatusResponse> leaderStatus() {
         return statusOf(leaderId());
     }
@@ -288,7 +298,7 @@ public final class ClusterStatus {
     private static Optional<Endpoint> endpoint(Node node) {
         try {
             return Optional.of(Endpoint.parse(node.getApiAddress()));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -313,7 +323,7 @@ public final class ClusterStatus {
     /** JSON of the quorum status and of every node's own response. */
     public static Struct json(QuorumStatus quorum, List<NodeView> nodes) {
         return new JsonObjectBuilder()
-                .with("clusterId", quorum.isOneCluster() ? quorum.clusters().get(0) : "")
+                .with("clusterId", quorum.isOneCluster() ? quorum.clusters().getFirst() : "")
                 .with("leaderId", quorum.hasQuorum() ? quorum.leader() : "")
                 .with("quorum", quorum.hasQuorum())
                 .with("nodes", nodes.stream().map(ClusterStatus::json).toList())

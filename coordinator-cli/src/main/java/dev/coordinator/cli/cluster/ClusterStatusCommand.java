@@ -63,8 +63,7 @@ public final class ClusterStatusCommand extends CliCommand {
                 .add("NAMES", each -> String.join(" ", each.certificate().getSubjectAltNamesList()))
                 .add("EXPIRES", each -> expiry(each.certificate(), nowMillis))
                 .add("LOADED", each -> loaded(each.certificate(), nowMillis))
-                .of(clusterStatus.nodes().stream()
-                        .flatMap(node -> node.status().stream())
+                .of(clusterStatus.responses().stream()
                         .flatMap(status -> status.getCertificatesList().stream()
                                 .map(certificate -> new NodeCertificate(status.getNodeId(), certificate)))
                         .toList());

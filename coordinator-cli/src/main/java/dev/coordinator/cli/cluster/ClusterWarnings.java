@@ -82,7 +82,7 @@ public final class ClusterWarnings {
 
     private void versions(ClusterStatus clusterStatus) {
         Set<String> versions = new TreeSet<>();
-        clusterStatus.nodes().forEach(node -> node.status().ifPresent(status -> versions.add(status.getVersion())));
+        clusterStatus.responses().forEach(status -> versions.add(status.getVersion()));
         if (versions.size() > 1) {
             warning("the nodes run different versions: " + String.join(", ", versions));
         }

@@ -73,17 +73,14 @@ public final class DrainNodeCommand extends ClusterOperation {
     }
 
     private Struct outcome(ClusterStatus clusterStatus, boolean draining, boolean mayBeStopped) {
+        long sessions =
+                clusterStatus.statusOf(node).map(StatusResponse::getSessions).orElse(0L);
         return new JsonObjectBuilder()
                 .with("nodeId", node)
                 .with("draining", draining)
                 .with("mayBeStopped", mayBeStopped)
                 .with("leaderId", clusterStatus.leaderId())
-                .with(
-                        "sessions",
-                        clusterStatus
-                                .statusOf(node)
-                                .map(StatusResponse::getSessions)
-                                .orElse(0L))
+                .with("sessions", sessions)
                 .build();
     }
 

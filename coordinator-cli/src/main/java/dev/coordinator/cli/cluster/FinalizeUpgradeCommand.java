@@ -72,8 +72,7 @@ public final class FinalizeUpgradeCommand extends ClusterOperation {
 
     /** The new rules can give the state a budget that it has already used up. */
     private void warnOfBudget(ClusterStatus status) {
-        status.nodes().stream()
-                .flatMap(node -> node.status().stream())
+        status.responses().stream()
                 .flatMap(own -> own.getFindingsList().stream())
                 .filter(finding -> finding.getCheck().equals("state-budget"))
                 .filter(finding -> !finding.getNodeId().isEmpty())

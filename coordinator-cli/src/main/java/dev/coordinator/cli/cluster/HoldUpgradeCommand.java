@@ -33,10 +33,7 @@ public final class HoldUpgradeCommand extends ClusterOperation {
     public Integer call() {
         ClusterAdminClient admin = new ClusterAdminClient(context);
         ClusterStatus status = admin.initialStatus();
-        if (!undo
-                && status.nodes().stream()
-                        .flatMap(node -> node.status().stream())
-                        .allMatch(OldNode::hasOnlyOldestRules)) {
+        if (!undo && status.responses().stream().allMatch(OldNode::hasOnlyOldestRules)) {
             context.printError(
                     "There is no upgrade to hold, because no node that responds supports newer rules. If the next release has"
                             + " some, run this command again after you have upgraded the first node. The week begins only with the last one.");
@@ -62,8 +59,7 @@ public final class HoldUpgradeCommand extends ClusterOperation {
 
     /** The leader may still run the older release. */
     private static List<Endpoint> upgradedNodes(ClusterStatus status) {
-        return status.nodes().stream()
-                .flatMap(node -> node.status().stream())
+        return status.responses().stream()
                 .filter(own -> own.hasUpgrade() && !own.getLeaderId().isEmpty())
                 .flatMap(own -> status.endpointOf(own.getNodeId()).stream())
                 .toList();

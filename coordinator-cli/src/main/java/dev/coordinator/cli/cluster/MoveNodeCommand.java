@@ -57,7 +57,7 @@ public final class MoveNodeCommand extends ClusterOperation {
                         + " for nodes.");
         return wait.shouldWait()
                 ? new OperationWatcher(context, admin)
-                        .await(wait.timeout(), clusterStatus -> moved(admin))
+                        .await(wait.timeout(), _ -> moved(admin))
                         .code()
                 : 0;
     }

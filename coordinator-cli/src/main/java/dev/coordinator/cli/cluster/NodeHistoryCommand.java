@@ -41,7 +41,7 @@ public final class NodeHistoryCommand extends CliCommand {
 
     @Override
     public Integer call() {
-        ListNodeChangesResponse newest = context.withCluster(cluster -> newest(cluster));
+        ListNodeChangesResponse newest = context.withCluster(NodeHistoryCommand::newest);
         context.printResult(newest, () -> {
             if (newest.getChangesCount() == 0) {
                 context.printNotice("No node was added, removed or moved since the cluster was created.");

@@ -111,9 +111,9 @@ public record QuorumStatus(
         if (!isOneCluster()) {
             return "Nodes of different clusters respond: " + String.join(", ", clusters) + ". Check the endpoints.";
         }
-        String cluster = "Cluster " + clusters.get(0) + ": ";
+        String cluster = "Cluster " + clusters.getFirst() + ": ";
         if (hasQuorum()) {
-            boolean isTrial = nodes == 1 && clusters.get(0).equals(TRIAL_ID) && leader.equals(TRIAL_ID);
+            boolean isTrial = nodes == 1 && clusters.getFirst().equals(TRIAL_ID) && leader.equals(TRIAL_ID);
             return cluster + leader + " is the leader in term " + term + "; " + answered + "."
                     + (isTrial ? " This is the trial node of the package. For another cluster, use --connection." : "");
         }

@@ -34,7 +34,7 @@ public final class StatusCommand extends CliCommand {
 
     @Override
     public Integer call() {
-        return report(context, (clusterStatus, quorum) -> lines(clusterStatus.nodes()));
+        return report(context, (clusterStatus, _) -> lines(clusterStatus.nodes()));
     }
 
     private List<String> lines(List<NodeView> nodes) {

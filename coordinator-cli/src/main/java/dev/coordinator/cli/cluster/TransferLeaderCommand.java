@@ -5,7 +5,6 @@ import dev.coordinator.cli.cluster.OperationWatcher.Progress;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
-import dev.coordinator.v1.StatusResponse;
 import dev.coordinator.v1.TransferLeadershipRequest;
 import dev.coordinator.v1.TransferLeadershipResponse;
 import picocli.CommandLine.Command;
@@ -87,12 +86,7 @@ public final class TransferLeaderCommand extends ClusterOperation {
                 .with("moved", moved)
                 .with("leaderId", clusterStatus.leaderId())
                 .with("formerLeaderId", before)
-                .with(
-                        "term",
-                        clusterStatus
-                                .leaderStatus()
-                                .map(StatusResponse::getTerm)
-                                .orElse(0L))
+                .with("term", clusterStatus.term())
                 .build();
     }
 
@@ -104,7 +98,7 @@ public final class TransferLeaderCommand extends ClusterOperation {
             return Progress.pending(isAnother ? leader + " is the leader, not " + to : "");
         }
         return Progress.done(leader + " is the leader in term "
-                + clusterStatus.leaderStatus().map(StatusResponse::getTerm).orElse(0L)
+                + clusterStatus.term()
                 + (isAnother ? "; it was " + former + " before." : "."));
     }
 }

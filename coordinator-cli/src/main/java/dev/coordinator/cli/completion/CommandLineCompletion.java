@@ -34,7 +34,7 @@ final class CommandLineCompletion {
     CommandLineCompletion(CommandLine root, List<String> words) {
         this.root = root;
         this.command = root;
-        this.last = words.isEmpty() ? "" : words.get(words.size() - 1);
+        this.last = words.isEmpty() ? "" : words.getLast();
         words.stream().limit(Math.max(0, words.size() - 1)).forEach(this::parse);
     }
 

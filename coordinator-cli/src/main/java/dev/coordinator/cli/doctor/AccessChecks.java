@@ -24,7 +24,7 @@ final class AccessChecks {
         String details = byRules.values().stream()
                 .map(same ->
                         same.stream().map(StatusResponse::getNodeId).sorted().collect(Collectors.joining(", ")) + ": "
-                                + describe(same.get(0).getAccess()))
+                                + describe(same.getFirst().getAccess()))
                 .sorted()
                 .collect(Collectors.joining("; "));
         boolean isFromSetup =

@@ -156,7 +156,7 @@ public record DoctorReport(List<CheckFinding> entries) {
             findings.stream().limit(MAX_SIMILAR).forEach(finding -> lines.addAll(lines(finding, layout)));
             if (findings.size() > MAX_SIMILAR) {
                 Finding rest = new Finding(
-                        findings.get(0).severity(),
+                        findings.getFirst().severity(),
                         Finding.POOLS,
                         (findings.size() - MAX_SIMILAR) + " more have the same problem",
                         "to list all: coordctl doctor -o json");

@@ -2,7 +2,6 @@ package dev.coordinator.cli.fleet;
 
 import com.google.common.collect.Sets;
 import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import dev.coordinator.cli.fleet.PoolsFile.PoolEntry;
 import dev.coordinator.cli.pool.FittingInterval;
 import dev.coordinator.cli.pool.PoolText;
@@ -290,11 +289,7 @@ public final class ApplyCommand extends CliCommand {
                                                 .with("new", change.then())
                                                 .build())
                                         .toList())
-                        .with(
-                                "warnings",
-                                Values.of(update.warnings().stream()
-                                        .map(Values::of)
-                                        .toList()))
+                        .withTexts("warnings", update.warnings())
                         .build())
                 .toList();
         return new JsonObjectBuilder()

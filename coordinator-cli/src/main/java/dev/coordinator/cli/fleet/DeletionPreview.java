@@ -71,7 +71,7 @@ final class DeletionPreview {
         pools.sort(Comparator.comparingInt(pool -> poolsByCaller.getOrDefault(pool.caller(), Integer.MAX_VALUE)));
         List<String> lines = new ArrayList<>();
         rareFirst(pools, pool -> describe(pool, mainCaller)).forEach(group -> {
-            lines.add("  " + Formats.count(group.size(), "pool") + " " + describe(group.get(0), mainCaller) + ":");
+            lines.add("  " + Formats.count(group.size(), "pool") + " " + describe(group.getFirst(), mainCaller) + ":");
             lines.addAll(names(group));
         });
         return lines;
@@ -95,7 +95,7 @@ final class DeletionPreview {
                 .limit(MAX_LINES_OF_GROUP)
                 .toList();
         List<String> lines = new ArrayList<>();
-        shown.forEach(similar -> lines.add("    " + similar.get(0).name()
+        shown.forEach(similar -> lines.add("    " + similar.getFirst().name()
                 + (similar.size() == 1 ? "" : " and " + (similar.size() - 1) + " more like it")));
         int hidden = group.size() - shown.stream().mapToInt(List::size).sum();
         if (hidden > 0) {

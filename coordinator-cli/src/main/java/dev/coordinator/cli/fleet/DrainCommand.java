@@ -113,7 +113,8 @@ public final class DrainCommand extends NodePlanCommand {
         if (!exposed.isEmpty() && !hasWarnedOfStandbys) {
             hasWarnedOfStandbys = true;
             context.printError("This drain leaves " + Formats.count(exposed.size(), "pool") + " without a standby"
-                    + (exposed.size() == 1 ? ": " : ", such as ") + exposed.get(0) + ". Such a pool can't fail over.");
+                    + (exposed.size() == 1 ? ": " : ", such as ") + exposed.getFirst()
+                    + ". Such a pool can't fail over.");
         }
     }
 

@@ -57,7 +57,7 @@ final class EvenAssignment {
                 .distinct()
                 .sorted()
                 .toList();
-        hosts.forEach(host -> passable.add(new TreeMap<>()));
+        hosts.forEach(_ -> passable.add(new TreeMap<>()));
         load = new int[hosts.size()];
         origin = choices.stream().mapToInt(choice -> number(choice.current())).toArray();
         options = choices.stream()
@@ -174,7 +174,7 @@ final class EvenAssignment {
     private void remove(int pool) {
         load[assigned[pool]]--;
         for (int other : options[pool]) {
-            passable.get(assigned[pool]).computeIfPresent(other, (to, pools) -> {
+            passable.get(assigned[pool]).computeIfPresent(other, (_, pools) -> {
                 pools.remove(pool);
                 return pools.isEmpty() ? null : pools;
             });

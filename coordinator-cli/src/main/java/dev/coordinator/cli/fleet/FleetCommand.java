@@ -304,7 +304,7 @@ abstract class FleetCommand extends CliCommand {
                 .toList();
         if (!unlabelled.isEmpty()) {
             context.printError("The label " + label() + " is missing on " + Formats.count(unlabelled.size(), "instance")
-                    + ", such as " + unlabelled.get(0) + ". They count for no " + label() + ".");
+                    + ", such as " + unlabelled.getFirst() + ". They count for no " + label() + ".");
         }
     }
 

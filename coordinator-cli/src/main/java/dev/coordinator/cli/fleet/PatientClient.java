@@ -9,19 +9,16 @@ import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.command.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.command.connection.PoolQueries;
-import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Client for requests that are safe to repeat. It outlasts a change of the leader, and an overloaded node. */
 record PatientClient(ClusterClient cluster, CancellationSignal stop) {
@@ -33,7 +30,7 @@ record PatientClient(ClusterClient cluster, CancellationSignal stop) {
 
     /** Reads a pool; empty if it doesn't exist. */
     Optional<Pool> find(String pool) {
-        return unlessMissing(() -> call(any -> PoolQueries.fetch(any, pool)));
+        return PoolQueries.unlessMissing(() -> call(any -> PoolQueries.fetch(any, pool)));
     }
 
     /**
@@ -59,11 +56,10 @@ record PatientClient(ClusterClient cluster, CancellationSignal stop) {
 
     /** Reads the instances of a pool; empty if it no longer exists. */
     Optional<PoolMembers> members(Pool pool) {
-        return unlessMissing(() -> call(any -> PoolQueries.listInstances(
-                        any, ListInstancesRequest.newBuilder().setPool(pool.getName()), Integer.MAX_VALUE)))
-                .map(response -> new PoolMembers(
+        return PoolQueries.unlessMissing(() -> call(any -> PoolQueries.instances(any, pool.getName())))
+                .map(instances -> new PoolMembers(
                         pool,
-                        response.getInstancesList().stream()
+                        instances.stream()
                                 .map(instance ->
                                         instance.toBuilder().clearInfo().build())
                                 .toList()));
@@ -76,23 +72,12 @@ record PatientClient(ClusterClient cluster, CancellationSignal stop) {
      */
     StartVerdict awaitStart(Pool pool) {
         StartVerdict verdict = new ServiceStartWait(
-                        pool.getPrimary().getInstanceId(), cluster.time(), stop::isCancelled, notice -> {})
+                        pool.getPrimary().getInstanceId(), cluster.time(), stop::isCancelled, _ -> {})
                 .await(cluster, pool.getName(), pool.getPrimary().getEpoch());
         if (stop.isCancelled()) {
             throw new CancellationException();
         }
         return verdict;
-    }
-
-    static <A> Optional<A> unlessMissing(Supplier<A> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (StatusRuntimeException rejection) {
-            if (rejection.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw rejection;
-        }
     }
 
     <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {

@@ -3,8 +3,6 @@ package dev.coordinator.cli.fleet;
 /** Exception that ends the work in one pool, while that in the others continues. The message says why. */
 final class PoolLeftException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     PoolLeftException(String why) {
         super(why);
     }

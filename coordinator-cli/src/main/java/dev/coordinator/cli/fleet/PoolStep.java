@@ -1,7 +1,6 @@
 package dev.coordinator.cli.fleet;
 
 import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.v1.Instance;
 import java.util.List;
@@ -51,7 +50,7 @@ record PoolStep(
                 .with("result", result.name())
                 .with("from", from)
                 .with("to", to)
-                .with("instances", Values.of(instances.stream().map(Values::of).toList()))
+                .withTexts("instances", instances)
                 .with("note", note)
                 .build();
     }

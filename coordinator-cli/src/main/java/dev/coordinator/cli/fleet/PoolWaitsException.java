@@ -3,8 +3,6 @@ package dev.coordinator.cli.fleet;
 /** A pool can't be changed yet, because its job is running. Its step is tried again after those of the other pools. */
 final class PoolWaitsException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     PoolWaitsException() {
         super(null, null, false, false);
     }

@@ -1,7 +1,6 @@
 package dev.coordinator.cli.fleet;
 
 import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.ProgressBar;
@@ -155,7 +154,7 @@ final class PrefixDeletion {
 
     /** Returns whether the pool is gone. A repeated request fails its condition if the first one was applied. */
     private static boolean delete(PatientClient client, DeletePoolRequest request) {
-        return PatientClient.unlessMissing(() ->
+        return PoolQueries.unlessMissing(() ->
                                 client.writeIfSamePrimary(PoolOperationsServiceGrpc.getDeletePoolMethod(), request))
                         .orElse(true)
                 || client.find(request.getPool()).stream()
@@ -165,7 +164,7 @@ final class PrefixDeletion {
     private Struct json(boolean isDryRun) {
         return new JsonObjectBuilder()
                 .with("dryRun", isDryRun)
-                .with("pools", Values.of(names.stream().map(Values::of).toList()))
+                .withTexts("pools", names)
                 .build();
     }
 }

@@ -201,7 +201,7 @@ public final class RebalanceCommand extends FleetCommand {
         }
         return current.flatMap(PoolMembers::primary)
                 .filter(primary -> primary.getInstanceId().equals(step.to()))
-                .map(primary -> handovers.withKill(step.with(StepResult.DONE, step.note())));
+                .map(_ -> handovers.withKill(step.with(StepResult.DONE, step.note())));
     }
 
     private boolean stillApplies(PoolStep step, PoolMembers pool) {

@@ -1,7 +1,6 @@
 package dev.coordinator.cli.fleet;
 
 import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.connection.ClusterClient;
@@ -65,9 +64,7 @@ public final class SiteCommand extends CliCommand {
     private static Struct json(Site site) {
         return new JsonObjectBuilder()
                 .with("name", site.getName())
-                .with(
-                        "nodeIds",
-                        Values.of(site.getNodeIdsList().stream().map(Values::of).toList()))
+                .withTexts("nodeIds", site.getNodeIdsList())
                 .with("instances", site.getInstances())
                 .with("primaries", site.getPrimaries())
                 .with("survives", site.getSurvives())

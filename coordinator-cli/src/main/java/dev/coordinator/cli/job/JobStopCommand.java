@@ -67,7 +67,7 @@ public final class JobStopCommand extends JobOperation {
             return time instanceof LocalDateTime local
                     ? local.atZone(context.zone()).toInstant()
                     : Instant.from(time);
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw new UsageException("--due must be a time such as 2026-03-01T03:00:00Z, not '" + due + "'.");
         }
     }

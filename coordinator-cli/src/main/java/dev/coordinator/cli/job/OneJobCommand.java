@@ -41,6 +41,6 @@ public abstract class OneJobCommand extends CliCommand {
                             ? pool + " has no jobs. To list all jobs: coordctl jobs"
                             : pool + " has several jobs. Name one of them: " + String.join(", ", names) + ".");
         }
-        return names.get(0);
+        return names.getFirst();
     }
 }

@@ -107,7 +107,7 @@ record MembershipEvent(String name, Map<String, String> details, Style style) {
         String text = details.entrySet().stream().map(MembershipEvent::detail).collect(Collectors.joining(" "));
         List<String> lines =
                 layout.hanging(time + TextWidth.pad(name, NAME_WIDTH) + "  ", time.length(), text, Style.PLAIN);
-        lines.set(0, time + layout.style(style, name) + lines.get(0).substring(time.length() + name.length()));
+        lines.set(0, time + layout.style(style, name) + lines.getFirst().substring(time.length() + name.length()));
         return lines;
     }
 

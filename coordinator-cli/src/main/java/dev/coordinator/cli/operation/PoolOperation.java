@@ -11,7 +11,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Command that changes one pool on behalf of an operator. Those that are a single request are in this file. */
+/** Command that changes one pool on behalf of an operator. */
 public abstract class PoolOperation extends CliCommand {
 
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")

@@ -17,13 +17,10 @@ import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.ChangeKind;
-import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.WatchRequest;
@@ -66,9 +63,7 @@ final class PrimaryMove {
         this.cluster = cluster;
         this.pool = pool;
         this.before = PoolQueries.fetch(cluster, pool);
-        this.instances = PoolQueries.listInstances(
-                        cluster, ListInstancesRequest.newBuilder().setPool(pool), Integer.MAX_VALUE)
-                .getInstancesList();
+        this.instances = PoolQueries.instances(cluster, pool);
     }
 
     /** The pool before the move. */
@@ -83,12 +78,8 @@ final class PrimaryMove {
                         .allMatch(each -> new ReportedWork(each).refusal().isEmpty())) {
             return Optional.empty();
         }
-        String successor = options.to().isEmpty()
-                ? cluster.read(
-                                PoolServiceGrpc.getExplainMethod(),
-                                ExplainRequest.newBuilder().setPool(pool).build())
-                        .getHandoverTo()
-                : options.to();
+        String successor =
+                options.to().isEmpty() ? PoolQueries.explain(cluster, pool).getHandoverTo() : options.to();
         return workOf(successor).filter(work -> work.refusal().isPresent()).flatMap(ReportedWork::warning);
     }
 
@@ -208,11 +199,8 @@ final class PrimaryMove {
 
     /** The task runs on a thread of its own, because it may block on the output. */
     private void schedule(Duration delay, Runnable task) {
-        Future<?> _ = context.time().schedule(delay, () -> {
-            Thread thread = new Thread(task, "coordctl-move");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        Thread.Builder thread = Thread.ofPlatform().name("coordctl-move").daemon();
+        Future<?> _ = context.time().schedule(delay, () -> thread.start(task));
     }
 
     /** Only a warning, because cluster time stops while there is no leader. */

@@ -14,7 +14,6 @@ import dev.coordinator.command.text.ParsedTime;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.v1.CancelSwitchOverRequest;
-import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Job;
@@ -22,7 +21,6 @@ import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
-import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.ScheduleSwitchOverRequest;
@@ -130,21 +128,18 @@ public final class SwitchoverCommand extends PoolOperation {
     }
 
     private ExitStatus dryRun(ClusterClient cluster) {
-        SwitchoverDryRun switchoverDryRun = SwitchoverDryRun.of(cluster, pool, move.to(), force);
-        context.printResult(() -> json(switchoverDryRun), () -> print(switchoverDryRun));
-        return switchoverDryRun.exitStatus();
+        SwitchoverDryRun result = SwitchoverDryRun.of(cluster, pool, move.to(), force);
+        context.printResult(() -> json(result), () -> print(result));
+        return result.exitStatus();
     }
 
-    private void print(SwitchoverDryRun switchoverDryRun) {
-        switchoverDryRun.sentences().forEach(context::printWrapped);
-        Pool now = switchoverDryRun.explanation().getPool();
-        if (!now.getPaused()
-                && now.hasPrimary()
-                && switchoverDryRun.explanation().getCandidatesCount() > 0) {
+    private void print(SwitchoverDryRun result) {
+        result.sentences().forEach(context::printWrapped);
+        Pool now = result.explanation().getPool();
+        if (!now.getPaused() && now.hasPrimary() && result.explanation().getCandidatesCount() > 0) {
             context.print("");
             context.printWrapped("Ranking if " + now.getPrimary().getInstanceId() + " failed now:");
-            context.print(
-                    ExplainCommand.candidates(switchoverDryRun.explanation()).lines(context.layout()));
+            context.print(ExplainCommand.candidates(result.explanation()).lines(context.layout()));
         }
         if (!at.isEmpty()) {
             context.printNotice("This is the result if it ran now. The cluster decides again at the scheduled time.");
@@ -152,14 +147,12 @@ public final class SwitchoverCommand extends PoolOperation {
         context.printNotice("Nothing was changed.");
     }
 
-    private static Struct json(SwitchoverDryRun switchoverDryRun) {
+    private static Struct json(SwitchoverDryRun result) {
         return new JsonObjectBuilder()
-                .with("refusal", switchoverDryRun.rejectionReason())
-                .with(
-                        "primary",
-                        switchoverDryRun.explanation().getPool().getPrimary().getInstanceId())
-                .with("successor", switchoverDryRun.successor())
-                .with("account", String.join(" ", switchoverDryRun.sentences()))
+                .with("refusal", result.rejectionReason())
+                .with("primary", result.explanation().getPool().getPrimary().getInstanceId())
+                .with("successor", result.successor())
+                .with("account", String.join(" ", result.sentences()))
                 .build();
     }
 
@@ -276,9 +269,7 @@ public final class SwitchoverCommand extends PoolOperation {
 
         /** @param to the requested new primary; empty for the best candidate */
         static SwitchoverDryRun of(ClusterClient cluster, String pool, String to, boolean isForced) {
-            ExplainResponse explanation = cluster.read(
-                    PoolServiceGrpc.getExplainMethod(),
-                    ExplainRequest.newBuilder().setPool(pool).build());
+            ExplainResponse explanation = PoolQueries.explain(cluster, pool);
             String successor = to.isEmpty() ? explanation.getHandoverTo() : to;
             Optional<Instance> instance =
                     successor.isEmpty() ? Optional.empty() : PoolQueries.findInstance(cluster, pool, successor);

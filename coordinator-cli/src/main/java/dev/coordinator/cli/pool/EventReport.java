@@ -131,8 +131,7 @@ final class EventReport {
             context.print("  (" + Formats.count(group.getCount() - group.getEventsCount(), "earlier event")
                     + "; use --ungrouped)");
         }
-        for (int i = group.getEventsCount() - 1; i >= 0; i--) {
-            PoolEvent event = group.getEvents(i);
+        for (PoolEvent event : group.getEventsList().reversed()) {
             printLine(context, "  ", event.getTime(), event.getSeverity(), event.getPool(), event.getText());
         }
     }

@@ -153,14 +153,13 @@ public final class HistoryCommand extends CliCommand {
     private static List<Change> withoutSteps(List<Change> changes) {
         List<Change> shown = new ArrayList<>();
         boolean grantFollows = false;
-        for (int i = changes.size() - 1; i >= 0; i--) {
-            Change change = changes.get(i);
+        for (Change change : changes.reversed()) {
             if (isGrant(change) || change.getKind() == ChangeKind.CHANGE_KIND_DRAIN_CALLED_OFF) {
                 grantFollows = isGrant(change);
             } else if (grantFollows && (change.getPlanned() || change.getKind() == ChangeKind.CHANGE_KIND_DESIGNATED)) {
                 continue;
             }
-            shown.add(0, change);
+            shown.addFirst(change);
         }
         return shown;
     }

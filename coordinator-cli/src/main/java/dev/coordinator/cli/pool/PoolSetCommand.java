@@ -18,7 +18,6 @@ import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import dev.coordinator.v1.UpdatePoolSettingsResponse;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,14 +147,7 @@ public final class PoolSetCommand extends CliCommand {
     }
 
     private Optional<Pool> before(ClusterClient cluster) {
-        try {
-            return Optional.of(PoolQueries.fetch(cluster, pool));
-        } catch (StatusRuntimeException rejection) {
-            if (rejection.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw rejection;
-        }
+        return PoolQueries.unlessMissing(() -> PoolQueries.fetch(cluster, pool));
     }
 
     /** Without colours, because the confirmation prompt is plain text. */

@@ -71,7 +71,7 @@ public final class PoolsCommand extends CliCommand {
     private static Table table(List<Pool> pools, boolean wide, ZoneId zone) {
         return new Columns<Pool>()
                 .add("POOL", Pool::getName)
-                .add("STATE", pool -> state(pool))
+                .add("STATE", pool -> new Cell(PoolText.summary(pool), PoolText.style(pool)))
                 .add("PRIMARY", pool -> pool.getPrimary().getInstanceId())
                 .add("EPOCH", PoolText::epoch)
                 .add("LEASE LEFT", PoolText::leaseLeft)
@@ -84,9 +84,5 @@ public final class PoolsCommand extends CliCommand {
                         pool -> Formats.timestamp(pool.getPrimary().getSince(), zone))
                 .addIf(wide, "NEXT IN LINE", pool -> String.join(", ", pool.getNextInLineList()))
                 .of(pools);
-    }
-
-    private static Cell state(Pool pool) {
-        return new Cell(PoolText.summary(pool), PoolText.style(pool));
     }
 }

@@ -5,11 +5,11 @@ import static dev.coordinator.cli.certs.CertificateDirectory.AUTHORITY;
 import dev.coordinator.cli.certs.CertificateAuthority;
 import dev.coordinator.cli.certs.CertificateDirectory;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.command.PrivateFiles;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.text.internal.PemBlock;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -121,7 +121,7 @@ final class CaReplacement {
     void beginSwitch() throws IOException {
         Files.createDirectories(previous);
         trust(certificates(next) + certificates(pki));
-        write(pki.key(AUTHORITY), TextFiles.read(next.key(AUTHORITY)), "rw-------");
+        PrivateFiles.replace(pki.key(AUTHORITY), TextFiles.read(next.key(AUTHORITY)));
     }
 
     void endSwitch() throws IOException {
@@ -131,7 +131,7 @@ final class CaReplacement {
 
     void finish() throws IOException {
         if (hasSwitched()) {
-            PemBlock issuer = PemBlock.all(certificates(pki)).get(0);
+            PemBlock issuer = PemBlock.all(certificates(pki)).getFirst();
             trust(PemBlock.write(issuer.label(), issuer.bytes()));
             DurableFiles.deleteRecursively(previous);
         }
@@ -146,11 +146,6 @@ final class CaReplacement {
                 .map(block -> PemBlock.write(block.label(), block.bytes()))
                 .distinct()
                 .collect(Collectors.joining());
-        write(pki.certificate(AUTHORITY), distinct, "rw-r--r--");
-    }
-
-    private static void write(Path file, String text, String permissions) throws IOException {
-        DurableFiles.writeAtomically(
-                DurableFiles.regularTarget(file), text.getBytes(StandardCharsets.US_ASCII), permissions);
+        PrivateFiles.replaceCertificate(pki.certificate(AUTHORITY), distinct);
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.setup;
 
+import dev.coordinator.command.PrivateFiles;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
@@ -31,10 +32,7 @@ final class FolderLock {
      * @param notices receives a message if this has to wait
      */
     static Closeable acquire(Path folder, Time time, Consumer<String> notices) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        }
+        PrivateFiles.createFolder(folder);
         if (!Files.isWritable(folder)) {
             return () -> {}; // A pipeline may push a folder that it can only read. That overwrites nothing.
         }

@@ -43,7 +43,7 @@ final class FolderOwnership {
             return opened;
         }
         Set<Path> before = new HashSet<>();
-        visitFilesOfRoot(folder, Path.of("."), DEPTH, (file, view) -> before.add(file));
+        visitFilesOfRoot(folder, Path.of("."), DEPTH, (file, _) -> before.add(file));
         return () -> {
             try (opened) {
                 visitFilesOfRoot(folder, Path.of("."), DEPTH, (file, view) -> {

@@ -434,7 +434,7 @@ record Inventory(
                                 nodes.stream().map(InventoryNode::api).collect(Collectors.joining(",")),
                                 nodes.stream().map(InventoryNode::url).collect(Collectors.joining(",")),
                                 caller.token())
-                + (nodes.get(0).siteName().isEmpty() ? "" : "node_sites = " + nodeSites + "\n")
+                + (nodes.getFirst().siteName().isEmpty() ? "" : "node_sites = " + nodeSites + "\n")
                 + (site.isEmpty() ? "" : "site = " + site + "\n")
                 + caCertificate;
     }

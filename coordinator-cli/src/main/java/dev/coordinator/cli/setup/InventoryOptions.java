@@ -154,12 +154,11 @@ final class InventoryOptions {
             }
             callers.computeIfPresent(
                     name,
-                    (same, caller) -> caller.oldToken() == null && inUse.contains(AccessTokens.id(caller.token()))
+                    (_, caller) -> caller.oldToken() == null && inUse.contains(AccessTokens.id(caller.token()))
                             ? caller.withTokens(AccessTokens.create(), caller.token())
                             : caller);
         }
-        ended.forEach(
-                name -> callers.computeIfPresent(name, (same, caller) -> caller.withTokens(caller.token(), null)));
+        ended.forEach(name -> callers.computeIfPresent(name, (_, caller) -> caller.withTokens(caller.token(), null)));
     }
 
     private static List<String> callersNamed(String option, List<String> values, Map<String, InventoryCaller> callers) {

@@ -148,7 +148,7 @@ final class NodeOptions {
                 .map(InventoryNode::siteName)
                 .filter(site -> !site.isEmpty())
                 .forEach(site -> namesByPlace
-                        .computeIfAbsent(site, first -> new ArrayList<>())
+                        .computeIfAbsent(site, _ -> new ArrayList<>())
                         .add(site));
         List<String> warnings = new ArrayList<>();
         namesByPlace.forEach((site, names) -> {
@@ -256,7 +256,7 @@ final class NodeOptions {
     /** Returns the host as a certificate has it. */
     private static String certified(String option, String node, String host) {
         try {
-            return new CertificateSubject(node, List.of(host), true).hosts().get(0);
+            return new CertificateSubject(node, List.of(host), true).hosts().getFirst();
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(option + ": " + invalid.getMessage() + ".");
         }
@@ -274,7 +274,7 @@ final class NodeOptions {
         try {
             List<Endpoint> parsed = Endpoint.parseAll(CertificateSubject.isIpv6Address(text) ? "[" + text + "]" : text);
             if (parsed.size() == 1
-                    && parsed.get(0) instanceof TcpEndpoint tcp
+                    && parsed.getFirst() instanceof TcpEndpoint tcp
                     && tcp.port() <= MAX_PORT
                     && isOfOneMachine(tcp.host())) {
                 return tcp;

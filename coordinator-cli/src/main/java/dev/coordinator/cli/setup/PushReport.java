@@ -1,7 +1,6 @@
 package dev.coordinator.cli.setup;
 
 import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import dev.coordinator.cli.setup.NodeResult.PushVerdict;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
@@ -168,11 +167,7 @@ record PushReport(int revision, boolean isCheck, List<NodeResult> results) {
                 .map(result -> new JsonObjectBuilder()
                         .with("node", result.node().name())
                         .with("confirmed", result.verdict() == PushVerdict.CONFIRMED)
-                        .with(
-                                "changes",
-                                Values.of(result.response().getChangesList().stream()
-                                        .map(Values::of)
-                                        .toList()))
+                        .withTexts("changes", result.response().getChangesList())
                         .with("error", result.error())
                         .build())
                 .toList();

@@ -2,7 +2,7 @@ package dev.coordinator.cli.setup;
 
 import com.google.common.hash.Hashing;
 import dev.coordinator.client.internal.TextFiles;
-import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.command.PrivateFiles;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevisionHistory.RevisionEntry;
 import java.io.IOException;
@@ -68,8 +68,7 @@ final class RevisionFile {
 
     void write(RevisionHistory history) throws IOException {
         if (!Files.exists(file) || !TextFiles.read(file).equals(history.text())) {
-            DurableFiles.writeAtomically(
-                    DurableFiles.regularTarget(file), history.text().getBytes(StandardCharsets.UTF_8), "rw-------");
+            PrivateFiles.replace(file, history.text());
         }
     }
 }

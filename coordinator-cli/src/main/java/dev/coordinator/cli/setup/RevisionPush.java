@@ -212,7 +212,7 @@ final class RevisionPush {
                         node.isInFolder()
                                 ? folder.privateKey(inventory.node(node.name()).orElseThrow())
                                 : "")
-                .setOperatorToken(inventory.operatorTokens().get(0))
+                .setOperatorToken(inventory.operatorTokens().getFirst())
                 .setDryRun(isDryRun)
                 .setRequestedBy(context.userAtHost())
                 .build();

@@ -134,7 +134,6 @@ public final class SetupCommand extends CliCommand {
     }
 
     @Override
-    @SuppressWarnings("try") // The lock is only held.
     public Integer call() {
         context.validateOutputFormat();
         certificates.validate();
@@ -271,17 +270,9 @@ public final class SetupCommand extends CliCommand {
         if (checked.filter(check -> check.isRefused() || plan.hasUnpushedChange(check))
                 .isPresent()) {
             folder.restore(replaced);
-            return report(
-                    plan,
-                    new SetupReport(
-                            folder,
-                            before,
-                            before,
-                            List.of(),
-                            expiryOf(folder, before.nodes()).orElseThrow(),
-                            checked,
-                            false),
-                    new SetupSteps(folder, before, before, context.layout()));
+            Instant oldExpiry = expiryOf(folder, before.nodes()).orElseThrow();
+            SetupReport unchanged = new SetupReport(folder, before, before, List.of(), oldExpiry, checked, false);
+            return report(plan, unchanged, new SetupSteps(folder, before, before, context.layout()));
         }
         List<Path> written = folder.write(before, next);
         folder.updateBrowserRoot(after);
@@ -407,7 +398,7 @@ public final class SetupCommand extends CliCommand {
         Duration lifetime = plan.renewal().lifetime();
         if (isDue(folder, CaStep.SWITCH)) {
             ca.beginSwitch();
-            folder.issue(plan.changed(), plan.toCertify(), node -> false, now, lifetime);
+            folder.issue(plan.changed(), plan.toCertify(), _ -> false, now, lifetime);
             ca.endSwitch();
             return;
         }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.setup;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import dev.coordinator.cli.certs.CertificateAuthority;
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
@@ -8,6 +9,7 @@ import dev.coordinator.cli.setup.Inventory.InventoryCaller;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.command.PrivateFiles;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.RevisionSignature;
@@ -26,12 +28,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -47,7 +49,6 @@ final class SetupFolder {
 
     private static final String NODE = ".node";
     private static final String CONNECTION = ".connection";
-    private static final String OWNER_ONLY = "rw-------";
     static final Duration CA_LIFETIME = Duration.ofDays(3650);
 
     private final Path path;
@@ -103,10 +104,7 @@ final class SetupFolder {
     /** Takes back a renewal that has kept the keys. */
     void restore(Map<Path, String> certificates) throws IOException {
         for (Map.Entry<Path, String> each : certificates.entrySet()) {
-            DurableFiles.writeAtomically(
-                    DurableFiles.regularTarget(each.getKey()),
-                    each.getValue().getBytes(StandardCharsets.UTF_8),
-                    "rw-r--r--");
+            PrivateFiles.replaceCertificate(each.getKey(), each.getValue());
         }
     }
 
@@ -138,11 +136,7 @@ final class SetupFolder {
     Inventory read() throws IOException {
         Path file = path.resolve(Inventory.FILE);
         if (Files.exists(file)) {
-            try {
-                return Inventory.parse(TextFiles.read(file));
-            } catch (IllegalArgumentException damaged) {
-                throw new IOException(file + " " + damaged.getMessage(), damaged);
-            }
+            return parse(file, Inventory::parse);
         }
         if (Files.exists(path)) {
             try (Stream<Path> files = Files.list(path)) {
@@ -198,7 +192,7 @@ final class SetupFolder {
         for (InventoryNode node : planned.nodes()) {
             for (String host : pki.hostsOf(node.name())) {
                 if (!node.isAt(host) && !planned.hostsOf(node).contains(host)) {
-                    nodesByAlias.computeIfAbsent(host, any -> new ArrayList<>()).add(node.name());
+                    nodesByAlias.computeIfAbsent(host, _ -> new ArrayList<>()).add(node.name());
                 }
             }
         }
@@ -245,7 +239,7 @@ final class SetupFolder {
             pki.write(CertificateDirectory.AUTHORITY, created.certificate(), created.key(), false);
         }
         CertificateAuthority authority = pki.validAuthority(now);
-        Instant end = Collections.min(List.of(now.plus(lifetime).truncatedTo(ChronoUnit.SECONDS), authority.end()));
+        Instant end = Comparators.min(now.plus(lifetime).truncatedTo(ChronoUnit.SECONDS), authority.end());
         for (InventoryNode node : nodes) {
             CertificateSubject subject = new CertificateSubject(node.name(), inventory.hostsOf(node), true);
             Optional<KeyPair> kept = keepsKey.test(node) ? pki.keys(node.name()) : Optional.empty();
@@ -265,12 +259,8 @@ final class SetupFolder {
     Optional<X509Certificate> firstToExpire(List<InventoryNode> nodes) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (InventoryNode node : nodes) {
-            Path file = pki.certificate(node.name());
-            try {
-                certificates.add(PemFile.certificates(TextFiles.read(file)).get(0));
-            } catch (IllegalArgumentException damaged) {
-                throw new IOException(file + " " + damaged.getMessage(), damaged);
-            }
+            certificates.add(
+                    parse(pki.certificate(node.name()), PemFile::certificates).getFirst());
         }
         return certificates.stream().min(Comparator.comparing(X509Certificate::getNotAfter));
     }
@@ -325,9 +315,14 @@ final class SetupFolder {
     /** The present state, for an inventory from {@link #read}. Fails before anything is changed if a file is damaged. */
     FolderRevision revisionOf(Inventory inventory) throws IOException {
         Path file = path.resolve(Removals.FILE);
+        Removals removals = Files.exists(file) ? parse(file, Removals::parse) : Removals.NONE;
+        return new FolderRevision(inventory, revisions.read(inventory), removals);
+    }
+
+    /** @param parser reports a damaged text with a message that continues the file's name */
+    private static <T> T parse(Path file, Function<String, T> parser) throws IOException {
         try {
-            Removals removals = Files.exists(file) ? Removals.parse(TextFiles.read(file)) : Removals.NONE;
-            return new FolderRevision(inventory, revisions.read(inventory), removals);
+            return parser.apply(TextFiles.read(file));
         } catch (IllegalArgumentException damaged) {
             throw new IOException(file + " " + damaged.getMessage(), damaged);
         }
@@ -471,8 +466,7 @@ final class SetupFolder {
 
     private static void writeIfChanged(Path file, String text) throws IOException {
         if (!hasContent(file, text)) {
-            DurableFiles.writeAtomically(
-                    DurableFiles.regularTarget(file), text.getBytes(StandardCharsets.UTF_8), OWNER_ONLY);
+            PrivateFiles.replace(file, text);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.setup;
 
-import com.google.protobuf.util.Values;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.JsonObjectBuilder;
@@ -32,11 +31,7 @@ record SetupReport(
                 .isPresent();
         JsonObjectBuilder json = new JsonObjectBuilder()
                 .with("clusterId", after.clusterId())
-                .with(
-                        "written",
-                        Values.of(written.stream()
-                                .map(file -> Values.of(file.toString()))
-                                .toList()))
+                .withTexts("written", written)
                 .with("certificatesExpire", expiry.toString())
                 .with("revision", after.revision())
                 .with("changed", !written.isEmpty() || changesNodes)

@@ -72,7 +72,7 @@ final class JLineScreen implements TerminalScreen {
         raw.setLocalFlag(Attributes.LocalFlag.ISIG, true); // Ctrl-C must work while a frame or a request hangs.
         raw.setControlChar(Attributes.ControlChar.VSUSP, 0);
         terminal.setAttributes(raw);
-        terminal.handle(Terminal.Signal.WINCH, signal -> resized = true);
+        terminal.handle(Terminal.Signal.WINCH, _ -> resized = true);
         terminal.puts(Capability.enter_ca_mode);
         terminal.puts(Capability.keypad_xmit);
         terminal.puts(Capability.cursor_invisible);
@@ -100,7 +100,7 @@ final class JLineScreen implements TerminalScreen {
                             .build(),
                     new FileOutputStream(FileDescriptor.out),
                     colours);
-        } catch (IOException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException _) {
             throw new UsageException("top needs an interactive terminal. See 'coordctl pools',"
                     + " 'coordctl status' and 'coordctl watch'.");
         }
@@ -192,7 +192,7 @@ final class JLineScreen implements TerminalScreen {
     private boolean locked() {
         try {
             return drawing.tryLock(LAST_FRAME_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -32,7 +32,7 @@ record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Screen
         List<Pool> byUrgency =
                 rows.stream().sorted(Comparator.comparingInt(PoolText::rank)).toList();
         byUrgency.forEach(pool -> counts.merge(PoolText.mostUrgent(pool), 1, Integer::sum));
-        Style style = byUrgency.isEmpty() ? Style.PLAIN : PoolText.style(byUrgency.get(0));
+        Style style = byUrgency.isEmpty() ? Style.PLAIN : PoolText.style(byUrgency.getFirst());
         String kinds = counts.entrySet().stream()
                 .map(kind -> kind.getValue() + " " + kind.getKey())
                 .collect(Collectors.joining(", ", counts.isEmpty() ? "" : ": ", ""));

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.top;
 
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import dev.coordinator.cli.top.ViewState.SortOrder;
@@ -7,13 +9,14 @@ import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.CommonOptions;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.time.Time;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -79,19 +82,16 @@ public final class TopCommand extends CliCommand {
     }
 
     private ClusterPoller newPoller(ClusterClient cluster) {
-        Duration timeout = cluster.timeout().compareTo(TIMEOUT) < 0 ? cluster.timeout() : TIMEOUT;
-        return new ClusterPoller(cluster, timeout, prefix, limit);
+        return new ClusterPoller(cluster, Comparators.min(cluster.timeout(), TIMEOUT), prefix, limit);
     }
 
     private SortOrder order() {
-        return Arrays.stream(SortOrder.values())
-                .filter(sortOrder -> sortOrder.name().toLowerCase(Locale.ROOT).equals(sort))
-                .findFirst()
-                .orElseThrow(() -> new UsageException("--sort: "
-                        + Arrays.stream(SortOrder.values())
-                                .map(sortOrder -> sortOrder.name().toLowerCase(Locale.ROOT))
-                                .collect(Collectors.joining(", "))
-                        + "; not '" + sort + "'."));
+        List<String> names =
+                Stream.of(SortOrder.values()).map(Formats::fromEnum).toList();
+        if (!names.contains(sort)) {
+            throw new UsageException("--sort: " + String.join(", ", names) + "; not '" + sort + "'.");
+        }
+        return SortOrder.valueOf(sort.toUpperCase(Locale.ROOT));
     }
 
     private void check() {
@@ -124,7 +124,8 @@ public final class TopCommand extends CliCommand {
         private final ClusterPoller poller;
         private final Duration interval;
         private final Semaphore wake = new Semaphore(0);
-        private final Thread thread = new Thread(this::run, "coordctl-top");
+        private final Thread thread =
+                Thread.ofPlatform().name("coordctl-top").daemon().unstarted(this::run);
         private volatile ClusterSnapshot snapshot;
         private volatile String opened = "";
         private volatile boolean closed;
@@ -135,7 +136,6 @@ public final class TopCommand extends CliCommand {
             this.poller = poller;
             this.interval = interval;
             this.snapshot = ClusterSnapshot.none(TimePoint.now(time));
-            thread.setDaemon(true);
         }
 
         void start() {
@@ -168,7 +168,7 @@ public final class TopCommand extends CliCommand {
                         wake.drainPermits();
                     }
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException failure) {
                 pollingError = Optional.of(failure);
@@ -179,11 +179,7 @@ public final class TopCommand extends CliCommand {
         public void close() {
             closed = true;
             thread.interrupt();
-            try {
-                thread.join(CLOSE_TIMEOUT.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Uninterruptibles.joinUninterruptibly(thread, CLOSE_TIMEOUT);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.watch;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.command.CancellationSignal;
@@ -173,7 +174,7 @@ public final class ResumableWatch {
             throw new ClusterUnavailableException(round);
         }
         cancellation.sleep(backoff);
-        backoff = backoff.multipliedBy(2).compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : backoff.multipliedBy(2);
+        backoff = Comparators.min(backoff.multipliedBy(2), MAX_BACKOFF);
         round.clear();
     }
 

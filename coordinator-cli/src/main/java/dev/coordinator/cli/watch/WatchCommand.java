@@ -137,7 +137,7 @@ public final class WatchCommand extends CliCommand {
             String before = when + padded(SanitizedText.of(pool), POOL_WIDTH);
             List<String> lines = layout.hanging(
                     before + padded(kind, KIND_WIDTH), when.length(), SanitizedText.of(sentence), Style.PLAIN);
-            String first = lines.get(0);
+            String first = lines.getFirst();
             int kindEnd = before.length() + kind.length();
             lines.set(0, before + layout.style(style, kind) + first.substring(kindEnd));
             return lines;

@@ -279,7 +279,7 @@ public final class ClusterClient implements AutoCloseable {
         try {
             time.sleep(pause);
             return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }
@@ -357,8 +357,6 @@ public final class ClusterClient implements AutoCloseable {
     /** Exception for a request to which no endpoint responded. It was not executed, or changes nothing. */
     public static final class ClusterUnavailableException extends RuntimeException {
 
-        private static final long serialVersionUID = 1;
-
         private final transient List<FailedAttempt> attempts;
 
         public ClusterUnavailableException(List<FailedAttempt> attempts) {
@@ -385,8 +383,6 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Exception for a change that was sent but not confirmed. It may have been made, or may still be made. */
     public static final class OutcomeUnknownException extends RuntimeException {
-
-        private static final long serialVersionUID = 1;
 
         private final transient FailedAttempt attempt;
         private final boolean repeatable;

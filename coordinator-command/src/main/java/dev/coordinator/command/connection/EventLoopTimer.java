@@ -22,6 +22,6 @@ public record EventLoopTimer(Time time, EventLoop loop) {
                 loop.execute(unlessCancelled);
             }
         });
-        return handle.addListener(ended -> timer.cancel(false));
+        return handle.addListener(_ -> timer.cancel(false));
     }
 }

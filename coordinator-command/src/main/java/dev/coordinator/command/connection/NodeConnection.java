@@ -20,6 +20,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,16 +56,10 @@ record NodeConnection(Time time, Endpoint endpoint, ManagedChannel channel) {
         if (endpoint instanceof TcpEndpoint) {
             builder.channelType(NioSocketChannel.class);
         }
-        return builder.eventLoopGroup(group)
-                .offloadExecutor(NodeConnection::runOnNewThread)
-                .maxInboundMessageSize(MAX_MESSAGE_BYTES);
-    }
-
-    /** Resolves a host name. The library's own thread pool would load 50 classes for the names of its threads. */
-    private static void runOnNewThread(Runnable task) {
-        Thread thread = new Thread(task, "coordctl-names");
-        thread.setDaemon(true);
-        thread.start();
+        // It resolves host names. The library's own thread pool would load 50 classes for the names of its threads.
+        Executor resolver =
+                task -> Thread.ofPlatform().name("coordctl-names").daemon().start(task);
+        return builder.eventLoopGroup(group).offloadExecutor(resolver).maxInboundMessageSize(MAX_MESSAGE_BYTES);
     }
 
     /** Sends a request. Reconnects at once, even right after a failed attempt: the caller wants a current result. */
@@ -88,7 +83,7 @@ record NodeConnection(Time time, Endpoint endpoint, ManagedChannel channel) {
     private void awaitConnection(Duration timeout) {
         Context context = Context.current();
         Semaphore stateChanged = new Semaphore(0);
-        Context.CancellationListener cancelled = ended -> stateChanged.release();
+        Context.CancellationListener cancelled = _ -> stateChanged.release();
         AtomicBoolean timedOut = new AtomicBoolean();
         Future<?> timer = time.schedule(timeout, () -> {
             timedOut.set(true);

@@ -72,7 +72,7 @@ final class PendingCall<A> {
                     e.getCause() instanceof StatusRuntimeException rejection
                             ? rejection // Keeps the error details.
                             : Status.fromThrowable(e.getCause()).asRuntimeException());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             response.cancel(true);
             return failed(Status.CANCELLED.withDescription("interrupted").asRuntimeException());

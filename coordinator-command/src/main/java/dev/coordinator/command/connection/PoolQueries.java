@@ -1,5 +1,7 @@
 package dev.coordinator.command.connection;
 
+import dev.coordinator.v1.ExplainRequest;
+import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesRequest;
@@ -8,8 +10,12 @@ import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Queries for pools and instances that several commands use. */
 public final class PoolQueries {
@@ -27,11 +33,32 @@ public final class PoolQueries {
     }
 
     public static Optional<Instance> findInstance(ClusterClient cluster, String pool, String id) {
-        return listInstances(cluster, ListInstancesRequest.newBuilder().setPool(pool), Integer.MAX_VALUE)
-                .getInstancesList()
-                .stream()
+        return instances(cluster, pool).stream()
                 .filter(instance -> instance.getInstanceId().equals(id))
                 .findFirst();
+    }
+
+    public static List<Instance> instances(ClusterClient cluster, String pool) {
+        return listInstances(cluster, ListInstancesRequest.newBuilder().setPool(pool), Integer.MAX_VALUE)
+                .getInstancesList();
+    }
+
+    public static ExplainResponse explain(ClusterClient cluster, String pool) {
+        return cluster.read(
+                PoolServiceGrpc.getExplainMethod(),
+                ExplainRequest.newBuilder().setPool(pool).build());
+    }
+
+    /** Sends a request; empty if it is rejected because its pool doesn't exist. */
+    public static <A> Optional<A> unlessMissing(Supplier<A> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (StatusRuntimeException rejection) {
+            if (rejection.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw rejection;
+        }
     }
 
     /** All pages as one response, with the log index of the last. It has a page token only if the limit was reached. */

@@ -3,6 +3,7 @@ package dev.coordinator.command.text;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.Values;
+import java.util.Collection;
 import java.util.List;
 
 /** Builder of JSON objects for output. Integers are strings, as in all JSON of the API. */
@@ -33,6 +34,12 @@ public final class JsonObjectBuilder {
 
     public JsonObjectBuilder with(String name, List<Struct> values) {
         return with(name, Values.of(values.stream().map(Values::of).toList()));
+    }
+
+    public JsonObjectBuilder withTexts(String name, Collection<?> texts) {
+        return with(
+                name,
+                Values.of(texts.stream().map(text -> Values.of(text.toString())).toList()));
     }
 
     public Struct build() {
