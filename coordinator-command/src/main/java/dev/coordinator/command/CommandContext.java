@@ -17,6 +17,7 @@ import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.text.MessageJson;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table;
 import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.command.text.TextWidth;
 import dev.coordinator.time.Time;
@@ -302,6 +303,10 @@ public final class CommandContext {
     /** Prints sentences of the result, wrapped at the width of the terminal. */
     public void printWrapped(String sentences) {
         print(layout().lines(SanitizedText.of(sentences)));
+    }
+
+    public void print(Table table) {
+        print(table.lines(layout()));
     }
 
     public void print(List<String> lines) {

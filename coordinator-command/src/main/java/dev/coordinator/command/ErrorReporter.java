@@ -25,23 +25,20 @@ public record ErrorReporter(CommandContext context) {
         if (context.debug()) {
             context.printDiagnostic(Throwables.getStackTraceAsString(failure));
         }
-        return switch (failure) {
-            case UsageException _ -> report(String.valueOf(failure.getMessage()), ExitStatus.USAGE);
-            case UnsupportedSystemException _ -> report(String.valueOf(failure.getMessage()), ExitStatus.FAILED);
-            case ClusterUnavailableException unavailable -> reportUnavailable(unavailable);
-            case OutcomeUnknownException unknown -> reportOutcomeUnknown(unknown);
-            case StatusRuntimeException rejection -> reportRejection(rejection);
-            default ->
-                report(
-                        "Internal error: " + failure
-                                + ". This is a bug in coordctl: run the command again with --debug, and report the output.",
-                        ExitStatus.FAILED);
-        };
-    }
-
-    private ExitStatus report(String message, ExitStatus status) {
-        context.printError(message);
-        return status;
+        // No pattern switch: linking the first one of a process is slow, and scripts often run into an error.
+        if (failure instanceof UsageException || failure instanceof UnsupportedSystemException) {
+            context.printError(String.valueOf(failure.getMessage()));
+            return failure instanceof UsageException ? ExitStatus.USAGE : ExitStatus.FAILED;
+        } else if (failure instanceof ClusterUnavailableException unavailable) {
+            return reportUnavailable(unavailable);
+        } else if (failure instanceof OutcomeUnknownException unknown) {
+            return reportOutcomeUnknown(unknown);
+        } else if (failure instanceof StatusRuntimeException rejection) {
+            return reportRejection(rejection);
+        }
+        context.printError("Internal error: " + failure
+                + ". This is a bug in coordctl: run the command again with --debug, and report the output.");
+        return ExitStatus.FAILED;
     }
 
     private ExitStatus reportUnavailable(ClusterUnavailableException failure) {
@@ -169,7 +166,7 @@ public record ErrorReporter(CommandContext context) {
     private static String hint(String reason) {
         return switch (reason) {
             case "NO_PRIMARY" ->
-                "'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL'" + " chooses one.";
+                "'coordctl explain POOL' shows why there is no primary; 'coordctl failover POOL' chooses one.";
             case "NO_SUCCESSOR", "UNFIT_TARGET" ->
                 "'coordctl instances POOL' shows the state of each instance; 'coordctl uncordon' ends a cordon.";
             case "POOL_QUIET" ->
@@ -180,7 +177,7 @@ public record ErrorReporter(CommandContext context) {
                 "The instance is cordoned (see 'coordctl uncordon'), was evicted, or reports that it must"
                         + " not be primary. Check with 'coordctl instances POOL'.";
             case "INCARNATION_REQUIRED" ->
-                "'coordctl instances POOL -o wide' shows the registered incarnation; 'coordctl evict'" + " removes it.";
+                "'coordctl instances POOL -o wide' shows the registered incarnation; 'coordctl evict' removes it.";
             case "WRONG_INCARNATION" -> "'coordctl instances POOL -o wide' shows the registered incarnation.";
             case "WRONG_EPOCH" ->
                 "The primary has changed since this command began, or there is none. 'coordctl history"

@@ -24,7 +24,6 @@ final class SimulatedInstance {
     private long handle;
     private int streamOfHandle;
     private long epoch;
-
     private CheckInResponse lastResponse = CheckInResponse.getDefaultInstance();
     private boolean waiting;
     private volatile long dueNanos;

@@ -119,12 +119,12 @@ public record CertificateDirectory(Path path) {
 
     /** The distinguished name of a certificate. */
     public String subjectOf(String name) throws IOException {
-        return read(certificate(name)).getSubjectX500Principal().getName();
+        return first(name).getSubjectX500Principal().getName();
     }
 
     /** The names and addresses for which a certificate is valid. */
     public List<String> hostsOf(String name) throws IOException {
-        return subject(name, read(certificate(name))).hosts();
+        return subject(name, first(name)).hosts();
     }
 
     /** Subjects of all certificates except the authority, ordered by name. */
@@ -213,10 +213,9 @@ public record CertificateDirectory(Path path) {
     /** Empty if the file is missing or damaged. */
     private byte[] presentBrowserRoot() throws IOException {
         try {
-            return PemBlock.all(Files.isRegularFile(browserRoot()) ? TextFiles.read(browserRoot()) : "").stream()
-                    .findFirst()
-                    .map(PemBlock::bytes)
-                    .orElse(new byte[0]);
+            List<PemBlock> blocks =
+                    PemBlock.all(Files.isRegularFile(browserRoot()) ? TextFiles.read(browserRoot()) : "");
+            return blocks.isEmpty() ? new byte[0] : blocks.getFirst().bytes();
         } catch (IllegalArgumentException damaged) {
             return new byte[0];
         }

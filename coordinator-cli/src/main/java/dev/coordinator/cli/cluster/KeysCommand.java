@@ -34,7 +34,7 @@ public final class KeysCommand extends CliCommand {
             if (keys.getKeysCount() == 0) {
                 context.printNotice("There are no keys yet. Each node creates its key soon after it starts.");
             } else {
-                context.print(table(keys).lines(context.layout()));
+                context.print(table(keys));
             }
         });
         return 0;

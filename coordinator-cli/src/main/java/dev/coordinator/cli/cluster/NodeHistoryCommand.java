@@ -46,8 +46,7 @@ public final class NodeHistoryCommand extends CliCommand {
             if (newest.getChangesCount() == 0) {
                 context.printNotice("No node was added, removed or moved since the cluster was created.");
             } else {
-                context.print(table(newest.getChangesList(), context.wide(), context.zone())
-                        .lines(context.layout()));
+                context.print(table(newest.getChangesList(), context.wide(), context.zone()));
             }
         });
         return 0;

@@ -149,19 +149,18 @@ final class CommandLineCompletion {
 
     /** Completes {@code help pool} with the subcommands of {@code pool}. */
     private Stream<String> helpTopics() {
-        Optional<CommandLine> of = Optional.of(root);
+        CommandLine topic = root;
         for (String name : arguments) {
-            of = of.map(command -> command.getSubcommands().get(name));
+            topic = topic.getSubcommands().get(name);
+            if (topic == null) {
+                return Stream.of();
+            }
         }
-        return of.stream().flatMap(command -> commands(command).stream()).map(CompletionCandidate::word);
+        return commands(topic).stream().map(CompletionCandidate::word);
     }
 
     private static String about(String[] description) {
-        return Stream.of(description)
-                .findFirst()
-                .map(CommandLineCompletion::firstSentence)
-                .map(sentence -> TextWidth.fit(sentence, MAX_DESCRIPTION_WIDTH))
-                .orElse("");
+        return description.length == 0 ? "" : TextWidth.fit(firstSentence(description[0]), MAX_DESCRIPTION_WIDTH);
     }
 
     private static String firstSentence(String text) {

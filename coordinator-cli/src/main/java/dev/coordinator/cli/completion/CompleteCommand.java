@@ -12,10 +12,11 @@ import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -56,41 +57,35 @@ public final class CompleteCommand extends CliCommand {
 
         @Override
         public List<String> pools(String prefix) {
-            return queryNames(cluster -> cluster
-                    .read(
-                            PoolServiceGrpc.getListPoolsMethod(),
-                            ListPoolsRequest.newBuilder()
-                                    .setPrefix(prefix)
-                                    .setPageSize(MAX_NAMES)
-                                    .setConsistency(Consistency.CONSISTENCY_STALE)
-                                    .build())
-                    .getPoolsList()
-                    .stream()
+            ListPoolsRequest request = ListPoolsRequest.newBuilder()
+                    .setPrefix(prefix)
+                    .setPageSize(MAX_NAMES)
+                    .setConsistency(Consistency.CONSISTENCY_STALE)
+                    .build();
+            return read(PoolServiceGrpc.getListPoolsMethod(), request).stream()
+                    .flatMap(page -> page.getPoolsList().stream())
                     .map(Pool::getName)
-                    .toList());
+                    .toList();
         }
 
         @Override
         public List<String> instances(String pool) {
-            return queryNames(cluster -> cluster
-                    .read(
-                            PoolServiceGrpc.getListInstancesMethod(),
-                            ListInstancesRequest.newBuilder()
-                                    .setPool(pool)
-                                    .setPageSize(MAX_NAMES)
-                                    .setConsistency(Consistency.CONSISTENCY_STALE)
-                                    .build())
-                    .getInstancesList()
-                    .stream()
+            ListInstancesRequest request = ListInstancesRequest.newBuilder()
+                    .setPool(pool)
+                    .setPageSize(MAX_NAMES)
+                    .setConsistency(Consistency.CONSISTENCY_STALE)
+                    .build();
+            return read(PoolServiceGrpc.getListInstancesMethod(), request).stream()
+                    .flatMap(page -> page.getInstancesList().stream())
                     .map(Instance::getInstanceId)
-                    .toList());
+                    .toList();
         }
 
-        private List<String> queryNames(Function<ClusterClient, List<String>> request) {
+        private <Q, A> Optional<A> read(MethodDescriptor<Q, A> method, Q request) {
             try (ClusterClient cluster = context.clusterClient(context.endpoints(), TIMEOUT)) {
-                return request.apply(cluster);
+                return Optional.of(cluster.read(method, request));
             } catch (ClusterUnavailableException | StatusRuntimeException unavailable) {
-                return List.of();
+                return Optional.empty();
             }
         }
     }

@@ -145,8 +145,7 @@ public record DoctorReport(List<CheckFinding> entries) {
 
     /** One finding per line. On a terminal the lines are wrapped, and the remedy begins on a new line. */
     public List<String> lines(TextLayout layout) {
-        List<String> lines = new ArrayList<>();
-        lines.addAll(layout.isTerminal() ? TextWidth.wrap(summary(), columns(layout)) : List.of(summary()));
+        List<String> lines = new ArrayList<>(TextWidth.wrap(summary(), columns(layout)));
         Map<String, List<Finding>> alike = entries.stream()
                 .collect(Collectors.groupingBy(
                         entry -> entry.check() + " " + entry.finding().severity(),

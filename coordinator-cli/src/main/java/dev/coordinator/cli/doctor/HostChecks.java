@@ -43,15 +43,15 @@ final class HostChecks {
 
     /** The slowest disk, if none is slow. It is shown by the figure that its node has judged. */
     static Stream<Finding> diskLatency(InspectionData data) {
-        return has(data, "disk-latency")
-                ? Stream.empty()
-                : data
-                        .respondingNodes()
-                        .filter(status -> status.getLogWrites().getCount() > 0)
-                        .max(Comparator.comparingLong(
-                                status -> latencyOf(status).micros()))
-                        .map(HostChecks::describeSlowestDisk)
-                        .stream();
+        if (has(data, "disk-latency")) {
+            return Stream.empty();
+        }
+        return data
+                .respondingNodes()
+                .filter(status -> status.getLogWrites().getCount() > 0)
+                .max(Comparator.comparingLong(status -> latencyOf(status).micros()))
+                .map(HostChecks::describeSlowestDisk)
+                .stream();
     }
 
     private static TypicalLatency latencyOf(StatusResponse node) {

@@ -43,7 +43,7 @@ final class NodeChecks {
     }
 
     private static Finding noResponse(List<NodeView> silent, String endpointsSource) {
-        if (!silent.isEmpty() && silent.stream().allMatch(NodeChecks::hasDenied)) {
+        if (!silent.isEmpty() && silent.stream().allMatch(node -> node.hasFailed(ReasonKind.DENIED))) {
             return Finding.problem(
                     Finding.CLUSTER,
                     "the nodes refuse these credentials, so nothing was checked; the endpoints are from "
@@ -59,10 +59,6 @@ final class NodeChecks {
                 advice + "check the endpoints (coordctl --endpoints HOST:PORT,... doctor), or start the nodes");
     }
 
-    private static boolean hasDenied(NodeView node) {
-        return node.hasFailed(ReasonKind.DENIED);
-    }
-
     private static Finding unreachable(NodeView node, LinkTable links) {
         if (node.isUnknownEndpoint()) {
             return Finding.warning(
@@ -70,7 +66,7 @@ final class NodeChecks {
                     "is not the address of a node, and does not respond: " + node.error(),
                     "if it belonged to a former node, remove it from the endpoints of coordctl and of the clients");
         }
-        String what = (hasDenied(node) ? "refuses the request" : "does not respond")
+        String what = (node.hasFailed(ReasonKind.DENIED) ? "refuses the request" : "does not respond")
                 + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
         List<String> reaching = links.reaching(node);
         ReasonKind kind = node.failure().orElseThrow().kind();

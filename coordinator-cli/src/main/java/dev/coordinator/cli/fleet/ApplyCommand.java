@@ -76,9 +76,25 @@ public final class ApplyCommand extends CliCommand {
     private record EntryRejection(List<String> lines, ExitStatus status) {}
 
     /** @param now empty for a new pool */
-    private record SettingChange(String pool, String key, String now, String then) {}
+    private record SettingChange(String pool, String key, String now, String then) {
+        Struct json() {
+            return new JsonObjectBuilder()
+                    .with("setting", key)
+                    .with("old", now)
+                    .with("new", then)
+                    .build();
+        }
+    }
 
-    private record PoolUpdate(PoolEntry entry, List<SettingChange> changes, List<String> warnings) {}
+    private record PoolUpdate(PoolEntry entry, List<SettingChange> changes, List<String> warnings) {
+        Struct json() {
+            return new JsonObjectBuilder()
+                    .with("pool", entry.name())
+                    .with("changes", changes.stream().map(SettingChange::json).toList())
+                    .withTexts("warnings", warnings)
+                    .build();
+        }
+    }
 
     private final Map<String, EntryRejection> rejections = new ConcurrentSkipListMap<>();
     private final Map<String, Set<String>> kept = new ConcurrentSkipListMap<>();
@@ -249,7 +265,7 @@ public final class ApplyCommand extends CliCommand {
     private void print(List<PoolUpdate> updates, int pools) {
         context.printResult(() -> json(updates), () -> {
             if (!updates.isEmpty()) {
-                context.print(table(updates).lines(context.layout()));
+                context.print(table(updates));
                 context.print("");
             }
             context.print(Formats.count(pools, "pool") + " in the file: " + updates.size()
@@ -277,24 +293,9 @@ public final class ApplyCommand extends CliCommand {
     }
 
     private Struct json(List<PoolUpdate> updates) {
-        List<Struct> pools = updates.stream()
-                .map(update -> new JsonObjectBuilder()
-                        .with("pool", update.entry().name())
-                        .with(
-                                "changes",
-                                update.changes().stream()
-                                        .map(change -> new JsonObjectBuilder()
-                                                .with("setting", change.key())
-                                                .with("old", change.now())
-                                                .with("new", change.then())
-                                                .build())
-                                        .toList())
-                        .withTexts("warnings", update.warnings())
-                        .build())
-                .toList();
         return new JsonObjectBuilder()
                 .with("dryRun", dryRun)
-                .with("pools", pools)
+                .with("pools", updates.stream().map(PoolUpdate::json).toList())
                 .build();
     }
 }

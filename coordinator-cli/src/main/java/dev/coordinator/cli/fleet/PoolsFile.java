@@ -100,12 +100,16 @@ final class PoolsFile implements YamlParser.Mistakes {
         for (YamlNode.MappingEntry section : sections.entries()) {
             if (!section.name().equals(POOLS)) {
                 addUnknown(section, section.name(), List.of(POOLS), "; indent each pool below the key pools");
-            } else if (section.value() instanceof YamlNode.Mapping pools) {
-                pools.entries().forEach(this::readPool);
-            } else if (!(section.value() instanceof YamlNode.Null)) {
-                addAt(
-                        section.location(),
-                        "pools: must be " + SHAPE + ", not " + section.value().description());
+                continue;
+            }
+            switch (section.value()) {
+                case YamlNode.Mapping pools -> pools.entries().forEach(this::readPool);
+                case YamlNode.Null _ -> {}
+                case YamlNode.Scalar _, YamlNode.Sequence _ ->
+                    addAt(
+                            section.location(),
+                            "pools: must be " + SHAPE + ", not "
+                                    + section.value().description());
             }
         }
     }

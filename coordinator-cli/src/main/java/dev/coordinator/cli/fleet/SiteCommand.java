@@ -82,8 +82,7 @@ public final class SiteCommand extends CliCommand {
                 .add("NODES", site -> String.join(",", site.getNodeIdsList()))
                 .add("INSTANCES", Site::getInstances)
                 .add("PRIMARIES", Site::getPrimaries)
-                .of(sites.getSitesList())
-                .lines(context.layout()));
+                .of(sites.getSitesList()));
         if (sites.getTruncated()) {
             context.printWrapped("Instances name further sites.");
         }
@@ -108,8 +107,7 @@ public final class SiteCommand extends CliCommand {
                     .add("SINCE", each -> Formats.timestamp(each.getSince(), context.zone()))
                     .add("BY", SitePreference::getActor)
                     .add("COMMENT", SitePreference::getComment)
-                    .of(policy.getSitePreferencesList())
-                    .lines(context.layout()));
+                    .of(policy.getSitePreferencesList()));
             context.print("");
         }
         context.printWrapped("After the loss of the quorum, a recovered cluster would grant no lease for "

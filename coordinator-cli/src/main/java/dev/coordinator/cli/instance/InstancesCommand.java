@@ -49,8 +49,7 @@ public final class InstancesCommand extends CliCommand {
             context.printNotice("The pool '" + pool + "' has no instances.");
             return;
         }
-        context.print(
-                InstanceTable.of(instances.getInstancesList(), context.wide()).lines(context.layout()));
+        context.print(InstanceTable.of(instances.getInstancesList(), context.wide()));
         instances.getInstancesList().stream().filter(Instance::hasDispute).forEach(this::printDuplicateId);
         if (!instances.getNextPageToken().isEmpty()) {
             context.printNotice("There are more than " + Formats.count(instances.getInstancesCount(), "instance")

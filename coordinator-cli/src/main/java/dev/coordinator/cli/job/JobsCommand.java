@@ -68,8 +68,7 @@ public final class JobsCommand extends CliCommand {
             context.printNotice(withFindings || !prefix.isEmpty() ? "No job matches." : "There are no scheduled jobs.");
             return;
         }
-        context.print(JobText.ofAllPools(jobs.getJobsList(), context.wide(), context.zone())
-                .lines(context.layout()));
+        context.print(JobText.ofAllPools(jobs.getJobsList(), context.wide(), context.zone()));
         if (!jobs.getNextPageToken().isEmpty()) {
             context.printNotice(
                     "There are more than " + Formats.count(jobs.getJobsCount(), "job") + ". To see more: --limit");

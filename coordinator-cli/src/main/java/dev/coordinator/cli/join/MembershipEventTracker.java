@@ -96,9 +96,7 @@ final class MembershipEventTracker implements PrimaryListener {
 
     /** A new reason alone is not reported again. */
     private void observePrimary(MembershipEvent seen) {
-        boolean isNew = standby.map(before -> !primaryAndEpoch(before).equals(primaryAndEpoch(seen)))
-                .orElse(true);
-        if (isNew) {
+        if (standby.isEmpty() || !primaryAndEpoch(standby.get()).equals(primaryAndEpoch(seen))) {
             standby = Optional.of(seen);
             listener.accept(seen);
         }

@@ -75,8 +75,7 @@ public final class CheckpointShowCommand extends CliCommand {
                 .add("NAME", Map.Entry::getKey)
                 .add("BYTES", each -> each.getValue().getBytes(StandardCharsets.UTF_8).length)
                 .add("VALUE", Map.Entry::getValue)
-                .of(values.entrySet())
-                .lines(context.layout()));
+                .of(values.entrySet()));
         long epoch = response.getWrittenByEpoch();
         context.printNotice("Last written " + Formats.timestamp(response.getWrittenAt(), context.zone()) + " by "
                 + (epoch == 0 ? "an operator." : "the primary of epoch " + epoch + "."));

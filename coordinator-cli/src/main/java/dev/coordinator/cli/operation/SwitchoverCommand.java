@@ -139,7 +139,7 @@ public final class SwitchoverCommand extends PoolOperation {
         if (!now.getPaused() && now.hasPrimary() && result.explanation().getCandidatesCount() > 0) {
             context.print("");
             context.printWrapped("Ranking if " + now.getPrimary().getInstanceId() + " failed now:");
-            context.print(ExplainCommand.candidates(result.explanation()).lines(context.layout()));
+            context.print(ExplainCommand.candidates(result.explanation()));
         }
         if (!at.isEmpty()) {
             context.printNotice("This is the result if it ran now. The cluster decides again at the scheduled time.");

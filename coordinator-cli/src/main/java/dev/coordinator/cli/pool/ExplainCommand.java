@@ -57,12 +57,11 @@ public final class ExplainCommand extends CliCommand {
             context.print(new Columns<ForetoldChange>()
                     .add("IN", each -> DurationText.atMost(each.getInMs()))
                     .add("WHAT", each -> new Cell(each.getChange().getText(), Style.of(each.getChange())))
-                    .of(response.getCourseList())
-                    .lines(context.layout()));
+                    .of(response.getCourseList()));
         }
         if (response.getCandidatesCount() > 0) {
             context.print("");
-            context.print(candidates(response).lines(context.layout()));
+            context.print(candidates(response));
         }
     }
 

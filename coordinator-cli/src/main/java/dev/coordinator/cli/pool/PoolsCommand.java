@@ -61,7 +61,7 @@ public final class PoolsCommand extends CliCommand {
         List<Pool> sorted = pools.getPoolsList().stream()
                 .sorted(Comparator.comparingInt(PoolText::rank).thenComparing(Pool::getName))
                 .toList();
-        context.print(table(sorted, context.wide(), context.zone()).lines(context.layout()));
+        context.print(table(sorted, context.wide(), context.zone()));
         if (!pools.getNextPageToken().isEmpty()) {
             context.printNotice(
                     "There are more than " + Formats.count(pools.getPoolsCount(), "pool") + ". To see more: --limit");

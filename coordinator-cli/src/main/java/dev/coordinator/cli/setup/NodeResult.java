@@ -35,10 +35,6 @@ record NodeResult(PushedNode node, PushVerdict verdict, PushRevisionResponse res
         NO_MEMBER
     }
 
-    static NodeResult responded(PushedNode node, PushRevisionResponse response) {
-        return new NodeResult(node, PushVerdict.UNCHANGED, response, "");
-    }
-
     static NodeResult failed(PushedNode node, PushVerdict verdict, String error) {
         return new NodeResult(node, verdict, PushRevisionResponse.getDefaultInstance(), error);
     }

@@ -45,11 +45,8 @@ final class RevisionFile {
         List<RevisionEntry> entries = history.entries();
         String parent =
                 entries.size() < 2 ? "" : entries.get(entries.size() - 2).id();
-        return history.last()
-                        .filter(last -> last.id().equals(id(parent, content)))
-                        .isPresent()
-                ? history
-                : followedBy(history, history.number() + 1, content, inventory);
+        boolean isLast = !entries.isEmpty() && entries.getLast().id().equals(id(parent, content));
+        return isLast ? history : followedBy(history, history.number() + 1, content, inventory);
     }
 
     private static RevisionHistory followedBy(

@@ -236,7 +236,7 @@ final class RevisionPush {
             Optional<FailedAttempt> failure = result.failure();
             if (failure.isEmpty()) {
                 acceptedTokens.put(node.name(), token);
-                return NodeResult.responded(node, result.orThrow());
+                return new NodeResult(node, PushVerdict.UNCHANGED, result.orThrow(), "");
             }
             if (!failure.get().isDenied()) {
                 return failed(node, failure.get());

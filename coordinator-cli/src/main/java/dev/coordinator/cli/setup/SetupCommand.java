@@ -13,6 +13,7 @@ import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.v1.BackupTokens;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -174,9 +175,8 @@ public final class SetupCommand extends CliCommand {
             folder.caReplacement().requireInOrder(step.get());
         }
         Optional<PreparedRestore> restored = restore.prepare(context.time().millis());
-        FolderRevision present = folder.revisionOf(stored)
-                .withRevoked(restored.map(backup -> List.copyOf(backup.tokens().getRevokedList()))
-                        .orElse(List.of()));
+        BackupTokens ofBackup = restored.map(PreparedRestore::tokens).orElse(BackupTokens.getDefaultInstance());
+        FolderRevision present = folder.revisionOf(stored).withRevoked(ofBackup.getRevokedList());
         Inventory asked = changes.applyTo(
                 stored,
                 restored.map(PreparedRestore::clusterId),

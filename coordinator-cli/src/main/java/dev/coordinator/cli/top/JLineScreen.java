@@ -62,7 +62,7 @@ final class JLineScreen implements TerminalScreen {
         this.terminal = terminal;
         this.output = output;
         this.restoreSequence = Stream.of(Capability.cursor_normal, Capability.keypad_local, Capability.exit_ca_mode)
-                .flatMap(capability -> Optional.ofNullable(terminal.getStringCapability(capability)).stream())
+                .flatMap(capability -> Stream.ofNullable(terminal.getStringCapability(capability)))
                 .map(Curses::tputs)
                 .collect(Collectors.joining())
                 .getBytes(StandardCharsets.US_ASCII);

@@ -2,7 +2,6 @@ package dev.coordinator.command.connection;
 
 import com.google.common.base.Throwables;
 import dev.coordinator.client.Endpoint;
-import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.client.tls.TlsErrorMessages;
@@ -200,10 +199,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
                 for (SocketErrorText known : EXPLANATIONS) {
                     if (cause instanceof SocketException
                             && String.valueOf(cause.getMessage()).contains(known.systemMessage())) {
-                        String text = switch (endpoint) {
-                            case TcpEndpoint _ -> known.forTcp();
-                            case UnixEndpoint _ -> known.forUnixSocket();
-                        };
+                        String text = endpoint instanceof UnixEndpoint ? known.forUnixSocket() : known.forTcp();
                         return Optional.of(new FailureReason(known.kind(), text));
                     }
                 }
