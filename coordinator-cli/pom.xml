@@ -190,17 +190,6 @@
                   </includes>
                 </filter>
                 <filter>
-                  <!-- Without the native libraries of other platforms. -->
-                  <artifact>net.java.dev.jna:jna</artifact>
-                  <includes>
-                    <include>com/sun/jna/*.class</include>
-                    <include>com/sun/jna/internal/*</include>
-                    <include>com/sun/jna/ptr/*</include>
-                    <include>com/sun/jna/linux-x86-64/*</include>
-                    <include>com/sun/jna/linux-aarch64/*</include>
-                  </includes>
-                </filter>
-                <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <!-- Metadata that is wrong in the combined jar. -->
@@ -225,7 +214,7 @@
                     <Multi-Release>true</Multi-Release>
                     <!-- The agent needs the descriptor of a socket to ask which process has connected. -->
                     <Add-Exports>java.base/sun.nio.ch</Add-Exports>
-                    <!-- Java 24 and later warn about JNA without it. -->
+                    <!-- Without it, Java warns about the calls of the C library. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Title>coordctl</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
