@@ -77,7 +77,7 @@ final class SimulatedInstance {
     /** Creates a request for a session: a short renewal once there is a handle. */
     SessionRequest request(long id) {
         SessionRequest.Builder request = SessionRequest.newBuilder().setId(id).setTimeoutMs(TIMEOUT_MILLIS);
-        return handle == 0
+        return !hasHandle()
                 ? request.setCheckIn(checkIn()).build()
                 : request.setRenewal(Renewal.newBuilder()
                                 .setHandle(handle)
@@ -94,6 +94,11 @@ final class SimulatedInstance {
         lastResponse = response;
         handle = response.getHandle();
         epoch = holds(response.getRole()) ? response.getEpoch() : 0;
+    }
+
+    /** Whether the cluster has accepted this incarnation, and assigned a handle for renewals. */
+    boolean hasHandle() {
+        return handle != 0;
     }
 
     private static boolean holds(Role role) {

@@ -50,7 +50,7 @@ final class SessionCheckInClientTest {
 
         node.responses.accept(FIRST_RESPONSE);
 
-        assertThat(instance.request(0).hasRenewal()).isTrue();
+        assertThat(instance.hasHandle()).isTrue();
         assertThat(results).containsExactly("response");
     }
 
@@ -61,7 +61,7 @@ final class SessionCheckInClientTest {
 
         node.responses.accept(FIRST_RESPONSE);
 
-        assertThat(instance.request(0).hasRenewal()).isFalse();
+        assertThat(instance.hasHandle()).isFalse();
         assertThat(results).isEmpty();
     }
 

@@ -52,7 +52,7 @@ class SimulatedInstanceTest {
         assertThat(simulatedInstance.request(1).getCheckIn().getNonce()).isEqualTo(5);
 
         simulatedInstance.applyResponse(answer(Role.ROLE_STANDBY, 0));
-        assertThat(simulatedInstance.request(2).hasRenewal()).isTrue();
+        assertThat(simulatedInstance.hasHandle()).isTrue();
         assertThat(simulatedInstance.checkIn().getNonce()).isZero();
     }
 
