@@ -15,6 +15,7 @@ import dev.coordinator.server.api.access.Audit;
 import dev.coordinator.server.api.access.AuthInterceptor;
 import dev.coordinator.server.api.backup.BackupEndpoint;
 import dev.coordinator.server.api.call.ApiServerConfig;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.CallExecutors;
 import dev.coordinator.server.api.call.CommandDispatcher;
 import dev.coordinator.server.api.call.CommandDispatcher.RequestRateLimiter;
@@ -53,6 +54,8 @@ import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.cluster.Pace;
+import dev.coordinator.server.config.RequiredPools;
+import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.time.Time;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -80,6 +83,7 @@ public final class ApiServer {
     private final LeaseEndpoint leases;
     private final ChangePublisher changes;
     private final BackupEndpoint backups;
+    private final BlockingCalls calls;
     private final NodeHealth nodeHealth;
     private final AuthInterceptor authInterceptor;
     private final MemoryQuota memoryQuota;
@@ -167,49 +171,42 @@ public final class ApiServer {
                         time),
                 settings.limits(),
                 executors);
-        backups = new BackupEndpoint(settings, queries, state.status(), nodes.backups(), executors, meter, time);
+        calls = new BlockingCalls(executors, meter);
+        backups = new BackupEndpoint(settings, queries, state.status(), nodes.backups(), meter, time);
         nodeHealth = new NodeHealth(state.status());
         NodeDrain nodeDrain = new NodeDrain(nodes.self(), leases, nodeHealth);
         ClusterEndpoint cluster =
-                new ClusterEndpoint(settings, security, state, nodes, nodeDrain, screen.callerNames(), executors, time);
+                new ClusterEndpoint(settings, security, state, nodes, nodeDrain, screen.callerNames(), queries, time);
         reporter = new NodeReporter(state.stateReader(), nodes, changes.activity(), cluster::ownStatus, time);
-        List<ServerServiceDefinition> own = List.of(
-                authInterceptor.guardIfAccessControlled(leases),
-                authInterceptor.guard(new PoolEndpoint(
-                        queries,
-                        commands,
-                        new WatchManager(changes.hub(), queries, meter, settings.requiredPools(), time),
-                        executors,
-                        settings.requiredPools(),
-                        time)),
-                authInterceptor.guard(new PoolOperationEndpoint(commands, executors)),
-                authInterceptor.guard(new CheckpointEndpoint(queries, commands, executors)),
-                authInterceptor.guard(new PolicyEndpoint(queries, commands, executors)),
-                authInterceptor.guard(new JobEndpoint(state.stateReader(), queries, commands, executors, time)),
-                authInterceptor.guard(new OverviewEndpoint(
-                        state,
-                        queries,
-                        changes,
-                        reporter,
-                        nodes.peerStatusTracker()::links,
-                        executors,
-                        settings.requiredPools(),
-                        time)),
-                authInterceptor.guard(new EventEndpoint(state, queries, executors, time)),
-                authInterceptor.guard(cluster),
-                authInterceptor.guard(new ClusterOperationEndpoint(
-                        settings.self(), nodes, nodeDrain, state.signingContext(), errors, executors)),
-                authInterceptor.guard(new ClusterUpgradeEndpoint(
-                        settings.self(),
-                        nodes.rosterHolder(),
-                        nodes.peerStatusTracker()::newestRules,
-                        nodes.upgrade(),
-                        state,
-                        commands,
-                        errors,
-                        executors)),
-                authInterceptor.guard(new SetupEndpoint(security.revisions(), executors)),
-                authInterceptor.guard(backups));
+        RequiredPools required = settings.requiredPools();
+        WatchManager watches = new WatchManager(changes.hub(), queries, meter, required, time);
+        PeerStatusTracker peers = nodes.peerStatusTracker();
+        Stream<ServerServiceDefinition> forOperators = Stream.of(
+                new PoolEndpoint(queries, commands, watches, required, time).bind(calls),
+                new PoolOperationEndpoint(commands).bind(calls),
+                new CheckpointEndpoint(queries, commands).bind(calls),
+                new PolicyEndpoint(queries, commands).bind(calls),
+                new JobEndpoint(queries, commands, time).bind(calls),
+                new OverviewEndpoint(state, queries, changes, reporter, peers::links, required, time).bind(calls),
+                new EventEndpoint(queries, time).bind(calls),
+                cluster.bind(calls),
+                new ClusterOperationEndpoint(settings.self(), nodes, nodeDrain, state.signingContext(), errors)
+                        .bind(calls),
+                new ClusterUpgradeEndpoint(
+                                settings.self(),
+                                nodes.rosterHolder(),
+                                peers::newestRules,
+                                nodes.upgrade(),
+                                state.status(),
+                                queries,
+                                commands)
+                        .bind(calls),
+                new SetupEndpoint(security.revisions()).bind(calls),
+                backups.bind(calls));
+        List<ServerServiceDefinition> own = Stream.concat(
+                        Stream.of(authInterceptor.guardIfAccessControlled(leases)),
+                        forOperators.map(authInterceptor::guard))
+                .toList();
         nodeHealth.setServices(own.stream()
                 .map(service -> service.getServiceDescriptor().getName())
                 .toList());
@@ -344,6 +341,7 @@ public final class ApiServer {
             grpc.kill();
             Thread.currentThread().interrupt();
         }
+        calls.close();
         handshakes.stop(KILL_MILLIS);
         loops.stop(KILL_MILLIS);
         httpLoops.stop(KILL_MILLIS);

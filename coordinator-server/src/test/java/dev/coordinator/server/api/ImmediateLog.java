@@ -19,11 +19,13 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.ManualTime;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Log of a single node that commits and applies at once, on the submitting thread. Tests make it fail or wait. */
 public final class ImmediateLog implements CommandSubmitter, StateReader {
@@ -45,7 +47,7 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
     private Optional<CommandFailure> commandFailure = Optional.empty();
     private Optional<NodeId> leader = Optional.of(new NodeId("n1"));
     private LogStatus.RaftRole role = LogStatus.RaftRole.LEADER;
-    private boolean isHeldBack;
+    private Predicate<Command> isHeldBack = _ -> false;
     private boolean isBehind;
     private long index;
     private long ownIndex;
@@ -71,7 +73,12 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
 
     /** From now on commands wait, to be applied as one entry. */
     public synchronized void holdBack() {
-        isHeldBack = true;
+        holdBack(_ -> true);
+    }
+
+    /** From now on these commands wait, and others overtake them. */
+    public synchronized void holdBack(Predicate<Command> which) {
+        isHeldBack = which;
     }
 
     public synchronized int heldBack() {
@@ -79,7 +86,7 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
     }
 
     public synchronized void letGo() {
-        isHeldBack = false;
+        isHeldBack = _ -> false;
         List<PendingCommand> group = List.copyOf(waiting);
         waiting.clear();
         apply(group);
@@ -130,7 +137,7 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
         Optional<CommandFailure> fails;
         synchronized (this) {
             fails = commandFailure;
-            if (fails.isEmpty() && isHeldBack) {
+            if (fails.isEmpty() && isHeldBack.test(command)) {
                 waiting.add(new PendingCommand(command, commandCallback));
             } else if (fails.isEmpty()) {
                 apply(List.of(new PendingCommand(command, commandCallback)));
@@ -151,7 +158,8 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
             ownIndex = index;
         }
         if (!changes.isEmpty()) {
-            listeners.forEach(listener -> listener.applied(index, changes));
+            // As on the thread that applies a real log: what a listener starts must not end with the submitting call.
+            Context.ROOT.run(() -> listeners.forEach(listener -> listener.applied(index, changes)));
         }
         for (int i = 0; i < commandResults.size(); i++) {
             group.get(i).commandCallback().completed(index, commandResults.get(i));

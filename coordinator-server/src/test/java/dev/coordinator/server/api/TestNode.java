@@ -213,6 +213,10 @@ public final class TestNode implements AutoCloseable {
         return new TestNode(log, settings(0, limits, createPools));
     }
 
+    static TestNode with(ImmediateLog log, ApiLimits limits, ApiSecurity apiSecurity) throws IOException {
+        return new TestNode(log, settings(0, limits, true), apiSecurity);
+    }
+
     /** Node on which these pools should have a primary. */
     public static TestNode requiring(String pools) throws IOException {
         return new TestNode(

@@ -101,8 +101,7 @@ public final class AuthInterceptor {
     }
 
     /** Protects a service of this project; each method requires a permission. */
-    public ServerServiceDefinition guard(BindableService service) {
-        ServerServiceDefinition plain = service.bindService();
+    public ServerServiceDefinition guard(ServerServiceDefinition plain) {
         plain.getMethods().stream()
                 .map(ServerMethodDefinition::getMethodDescriptor)
                 .filter(method -> !MethodPermissions.isPublic(method))
@@ -119,12 +118,12 @@ public final class AuthInterceptor {
     }
 
     /**
-     * As {@link #guard(BindableService)}, but without access control it only attaches the caller. For the most frequent
+     * As {@link #guard(ServerServiceDefinition)}, but without access control it only attaches the caller. For the most frequent
      * calls, none of which belong in the audit log.
      */
     public ServerServiceDefinition guardIfAccessControlled(BindableService service) {
         return access.isPresent()
-                ? guard(service)
+                ? guard(service.bindService())
                 : ServerInterceptors.intercept(service, new ServerInterceptor() {
                     @Override
                     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -185,11 +184,13 @@ public final class AuthInterceptor {
             if (caller.isAuthenticated()) {
                 return authorize(caller, Optional.empty(), methodName);
             }
-            Validated<Caller> authenticated = authenticate(caller.origin(), headers, methodName);
-            if (authenticated instanceof Validated.Valid<Caller> valid) {
-                caller = valid.value();
-            }
-            return authenticated.error();
+            return switch (authenticate(caller.origin(), headers, methodName)) {
+                case Validated.Valid(Caller known) -> {
+                    caller = known;
+                    yield Optional.empty();
+                }
+                case Validated.Invalid(Status error) -> Optional.of(error);
+            };
         }
 
         ServerCall.Listener<Q> startStream(ServerCallHandler<Q, R> next) {
@@ -219,27 +220,31 @@ public final class AuthInterceptor {
 
     /** Protects an HTTP page with a permission, unless it is public. */
     public LocalRoute guard(LocalRoute page, RequiredPermission required, PublicResource resource) {
-        return page.guarded(headers -> access.filter(control -> !control.isPublic(resource))
-                .flatMap(control -> authorize(headers, required, page.path())));
-    }
-
-    private Optional<Status> authorize(Metadata headers, RequiredPermission required, String path) {
-        Validated<Caller> authenticated = authenticate(CallOrigin.ofHttpRequest(headers), headers, path);
-        return authenticated instanceof Validated.Valid<Caller> valid
-                ? authorize(valid.value(), required, path)
-                : authenticated.error();
+        return page.guarded(headers -> {
+            if (access.isEmpty() || access.get().isPublic(resource)) {
+                return Optional.empty();
+            }
+            return switch (authenticate(CallOrigin.ofHttpRequest(headers), headers, page.path())) {
+                case Validated.Valid(Caller caller) -> authorize(caller, required, page.path());
+                case Validated.Invalid(Status error) -> Optional.of(error);
+            };
+        });
     }
 
     private <Q, R> ServerCall.Listener<Q> startCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Caller unauthenticated = CallOrigin.unauthenticatedCaller(call, headers);
-        Validated<Caller> authenticated = access.isEmpty()
-                ? new Validated.Valid<>(unauthenticated)
-                : authenticate(unauthenticated.origin(), headers, methodName(call));
-        if (!(authenticated instanceof Validated.Valid<Caller> valid)) {
-            return ApiErrors.reject(call, authenticated.error().orElseThrow());
+        if (access.isEmpty()) {
+            return startCall(unauthenticated, call, headers, next);
         }
-        Caller caller = valid.value();
+        return switch (authenticate(unauthenticated.origin(), headers, methodName(call))) {
+            case Validated.Valid(Caller caller) -> startCall(caller, call, headers, next);
+            case Validated.Invalid(Status error) -> ApiErrors.reject(call, error);
+        };
+    }
+
+    private <Q, R> ServerCall.Listener<Q> startCall(
+            Caller caller, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         boolean isUnary = isUnary(call);
         if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             // A caller without any permission to check in must not occupy a session.
@@ -278,12 +283,14 @@ public final class AuthInterceptor {
                         origin.certificate(),
                         origin.isLocal(),
                         origin.address()));
-        if (authenticationResult instanceof AuthenticationResult.Authenticated authenticated) {
-            return new Validated.Valid<>(new Caller(origin, Optional.of(authenticated.authentication())));
-        }
-        AuthenticationFailure failure = ((AuthenticationResult.Unauthenticated) authenticationResult).failure();
-        auditUnauthenticated(new Caller(origin, Optional.empty()), call, failure);
-        return new Validated.Invalid<>(ApiErrors.unauthenticated(failure));
+        return switch (authenticationResult) {
+            case AuthenticationResult.Authenticated(var identity) ->
+                new Validated.Valid<>(new Caller(origin, Optional.of(identity)));
+            case AuthenticationResult.Unauthenticated(var failure) -> {
+                auditUnauthenticated(new Caller(origin, Optional.empty()), call, failure);
+                yield new Validated.Invalid<>(ApiErrors.unauthenticated(failure));
+            }
+        };
     }
 
     /** Skips the entry if the credential was not checked: a flood of entries is useless. */

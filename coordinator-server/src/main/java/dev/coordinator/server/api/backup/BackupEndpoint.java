@@ -1,19 +1,17 @@
 package dev.coordinator.server.api.backup;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
-import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.call.ApiErrors;
+import dev.coordinator.server.api.call.ApiException;
 import dev.coordinator.server.api.call.ApiServerConfig;
-import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
-import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
@@ -24,7 +22,9 @@ import dev.coordinator.v1.ConfirmBackupRequest;
 import dev.coordinator.v1.ConfirmBackupResponse;
 import dev.coordinator.v1.SaveBackupRequest;
 import dev.coordinator.v1.SaveBackupResponse;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -44,8 +44,9 @@ import org.slf4j.LoggerFactory;
 /**
  * gRPC service for backups of the running cluster. Makes few at a time: a snapshot keeps old versions of changed data
  * in memory, and each backup occupies a thread that may have to wait for its client.
+ * That is a platform thread, because encoding a large state would block a carrier of virtual threads for seconds.
  */
-public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase {
+public final class BackupEndpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupEndpoint.class);
     private static final int MAX_AT_ONCE = 2;
@@ -57,7 +58,6 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private final QueryExecutor queries;
     private final Supplier<LogStatus> log;
     private final BackupContext context;
-    private final CallExecutors executors;
     private final LimitMeter meter;
     private final Semaphore slots = new Semaphore(MAX_AT_ONCE);
     private final Set<BackupResponseStream> open = ConcurrentHashMap.newKeySet();
@@ -69,10 +69,8 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
             QueryExecutor queries,
             Supplier<LogStatus> log,
             BackupContext context,
-            CallExecutors executors,
             LimitMeter meter,
             Time time) {
-        this.executors = executors;
         this.context = context;
         this.time = time;
         this.settings = settings;
@@ -85,92 +83,75 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new ThreadFactoryBuilder()
-                        .setDaemon(true)
-                        .setNameFormat("api-backup")
-                        .build());
+                Thread.ofPlatform().daemon().name("api-backup").factory());
         writers.allowCoreThreadTimeOut(true);
     }
 
-    @Override
-    public void saveBackup(SaveBackupRequest request, StreamObserver<SaveBackupResponse> observer) {
+    public ServerServiceDefinition bind(BlockingCalls calls) {
+        return ServerServiceDefinition.builder(BackupServiceGrpc.getServiceDescriptor())
+                .addMethod(BackupServiceGrpc.getConfirmBackupMethod(), calls.blocking(this::confirmBackup))
+                .addMethod(
+                        BackupServiceGrpc.getSaveBackupMethod(), ServerCalls.asyncServerStreamingCall(this::saveBackup))
+                .build();
+    }
+
+    private void saveBackup(SaveBackupRequest request, StreamObserver<SaveBackupResponse> observer) {
         BackupResponseStream stream = new BackupResponseStream(
                 (ServerCallStreamObserver<SaveBackupResponse>) observer, CLIENT_TIMEOUT_NANOS, time);
         stream.start();
         FieldViolations violations = new FieldViolations();
-        ReadConsistency consistency =
-                ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
-        if (violations.isEmpty()) {
-            save(consistency, stream);
-        } else {
+        ReadConsistency consistency = ReadConsistency.parse(request.getConsistencyValue(), violations);
+        if (!violations.isEmpty()) {
             stream.fail(ApiErrors.invalidFields(violations));
+            return;
         }
-    }
-
-    @Override
-    public void confirmBackup(ConfirmBackupRequest request, StreamObserver<ConfirmBackupResponse> observer) {
-        Responder<ConfirmBackupResponse> responder = Responder.to(observer, executors);
-        if (Long.compareUnsigned(request.getMaxAgeMs(), LONGEST_MAX_AGE_MILLIS) > 0) {
-            FieldViolations violations = new FieldViolations();
-            violations.add(
-                    "max_age_ms", "at most " + LONGEST_MAX_AGE_MILLIS, Long.toUnsignedString(request.getMaxAgeMs()));
-            responder.fail(ApiErrors.invalidFields(violations));
-        } else if (slots.tryAcquire()) {
-            confirm(request.hasMaxAgeMs() ? OptionalLong.of(request.getMaxAgeMs()) : OptionalLong.empty(), responder);
-        } else {
-            responder.fail(ApiErrors.limitReached("backups", "backups at one node at a time", MAX_AT_ONCE));
+        if (!slots.tryAcquire()) {
+            meter.reached(LimitKind.BACKUPS);
+            stream.fail(tooManyBackups());
+            return;
+        }
+        open.add(stream);
+        try {
+            writers.execute(() -> send(consistency, stream));
+        } catch (RejectedExecutionException _) {
+            release(stream, ApiErrors.nodeStopping());
         }
     }
 
     /** Needs a slot, because it waits for the disk on a thread of the backups. */
-    private void confirm(OptionalLong maxAgeMillis, Responder<ConfirmBackupResponse> responder) {
+    private ConfirmBackupResponse confirmBackup(ConfirmBackupRequest request) {
+        long maxAge = request.getMaxAgeMs();
+        FieldViolations violations = new FieldViolations();
+        violations.require(
+                Long.compareUnsigned(maxAge, LONGEST_MAX_AGE_MILLIS) <= 0,
+                "max_age_ms",
+                "at most " + LONGEST_MAX_AGE_MILLIS,
+                Long.toUnsignedString(maxAge));
+        violations.throwIfAny();
+
+        if (!slots.tryAcquire()) {
+            throw new ApiException(tooManyBackups());
+        }
         try {
-            writers.execute(() -> {
-                try {
-                    context.last().confirm(time.millis(), maxAgeMillis);
-                    responder.send(ConfirmBackupResponse::getDefaultInstance);
-                } catch (IOException failed) {
-                    LOG.error("event=backup-not-recorded why=\"{}\"", failed.toString());
-                    responder.fail(ApiErrors.internalError());
-                } finally {
-                    slots.release();
-                }
-            });
-        } catch (RejectedExecutionException stopping) {
+            return BlockingCalls.runOn(
+                    writers, () -> confirm(request.hasMaxAgeMs() ? OptionalLong.of(maxAge) : OptionalLong.empty()));
+        } finally {
             slots.release();
-            responder.fail(ApiErrors.nodeStopping());
         }
     }
 
-    /** Sends a backup; ends {@code stream} in any case. */
-    private void save(ReadConsistency consistency, BackupResponseStream stream) {
-        if (!slots.tryAcquire()) {
-            meter.reached(LimitKind.BACKUPS);
-            stream.fail(ApiErrors.limitReached("backups", "backups at one node at a time", MAX_AT_ONCE));
-            return;
+    private ConfirmBackupResponse confirm(OptionalLong maxAgeMillis) {
+        try {
+            context.last().confirm(time.millis(), maxAgeMillis);
+            return ConfirmBackupResponse.getDefaultInstance();
+        } catch (IOException failed) {
+            LOG.error("event=backup-not-recorded why=\"{}\"", failed.toString());
+            throw new ApiException(ApiErrors.internalError());
         }
-        open.add(stream);
-        // The copy follows this read, so it has every entry that the read has seen.
-        queries.read(consistency, LeaseStateMachine::time, new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, ClusterTime clusterTime) {
-                if (logIndex == 0) {
-                    // A new node has no state until a leader has reached it.
-                    failed(CommandFailure.NO_LEADER);
-                    return;
-                }
-                try {
-                    writers.execute(() -> send(consistency, stream));
-                } catch (RejectedExecutionException stopping) {
-                    release(stream, ApiErrors.nodeStopping());
-                }
-            }
+    }
 
-            @Override
-            public void failed(CommandFailure commandFailure) {
-                release(stream, queries.toError(commandFailure));
-            }
-        });
+    private static Status tooManyBackups() {
+        return ApiErrors.limitReached("backups", "backups at one node at a time", MAX_AT_ONCE);
     }
 
     private BackupMetadata metadata(ReadConsistency consistency, long logIndex) {
@@ -190,7 +171,12 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         Status failure = ApiErrors.internalError();
         long logIndex = 0;
         try {
-            StateReader.StateCopy copy = queries.copyState();
+            // The copy follows this read, so it has every entry that the read has seen.
+            if (queries.read(consistency, LeaseStateMachine::time).logIndex() == 0) {
+                // A new node has no state until a leader has reached it.
+                throw new ApiException(queries.toError(CommandFailure.NO_LEADER));
+            }
+            StateReader.StateCopy copy = queries.reader().copyState();
             logIndex = copy.logIndex();
             Backup backup = new Backup(
                     metadata(consistency, logIndex),
@@ -202,6 +188,8 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                     "event=backup-sent index={} pools={}",
                     logIndex,
                     backup.snapshot().pools().size());
+        } catch (ApiException unreadable) {
+            failure = unreadable.status();
         } catch (IOException ended) {
             failure = ApiErrors.nodeStopping();
             LOG.info("event=backup-not-sent index={} why=\"{}\"", logIndex, ended.getMessage());

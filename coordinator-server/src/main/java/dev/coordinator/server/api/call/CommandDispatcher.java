@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.call;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
@@ -20,22 +21,36 @@ import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.time.Time;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Submits validated commands to the log, and responds with their results or errors. */
-public final class CommandDispatcher {
+/** Submits validated commands to the log. Operators' calls wait in {@link #execute}; check-ins pass a callback. */
+public record CommandDispatcher(
+        CommandScreen screen,
+        ReplicationErrors errors,
+        CommandDispatcher.RequestRateLimiter requestRateLimiter,
+        LimitMeter meter) {
 
-    private final CommandScreen screen;
-    private final ReplicationErrors errors;
-    private final RequestRateLimiter requestRateLimiter;
-    private final LimitMeter meter;
-
-    public CommandDispatcher(
-            CommandScreen screen, ReplicationErrors errors, RequestRateLimiter requestRateLimiter, LimitMeter meter) {
-        this.screen = screen;
-        this.errors = errors;
-        this.requestRateLimiter = requestRateLimiter;
-        this.meter = meter;
+    /**
+     * Submits a command of the current caller, and waits for its result.
+     *
+     * @throws ApiException if there is none, or not the expected one
+     */
+    @CanIgnoreReturnValue
+    public <D extends CommandResult> Indexed<D> execute(
+            Command command, ReplicationErrors.RetryAdvice advice, Class<D> expected) {
+        CompletableFuture<Indexed<D>> outcome = new CompletableFuture<>();
+        submit(
+                Caller.current(),
+                command,
+                Urgency.NOW,
+                expecting(
+                        expected,
+                        advice,
+                        (logIndex, result) -> outcome.complete(new Indexed<>(logIndex, result)),
+                        error -> outcome.completeExceptionally(new ApiException(error))));
+        return BlockingCalls.await(outcome);
     }
 
     /** Converts the expected result to a response. */
@@ -69,24 +84,45 @@ public final class CommandDispatcher {
             Class<D> expected,
             ResponseSender<D, R> sender) {
         Caller caller = Caller.current();
-        CallOrigin origin = caller.origin();
-        request.ifValid(
-                responder,
-                command -> submit(caller, command, urgencyOfCall(origin, command), new CommandCallback() {
-                    @Override
-                    public void completed(long logIndex, CommandResult commandResult) {
-                        if (expected.isInstance(commandResult)) {
-                            sender.deliver(logIndex, expected.cast(commandResult), responder);
-                        } else {
-                            responder.fail(rejectionError(commandResult));
-                        }
-                    }
+        switch (request) {
+            case Validated.Valid<? extends Command>(Command command) ->
+                submit(
+                        caller,
+                        command,
+                        urgencyOfCall(caller.origin(), command),
+                        expecting(
+                                expected,
+                                advice,
+                                (logIndex, result) -> sender.deliver(logIndex, result, responder),
+                                responder::fail));
+            case Validated.Invalid<? extends Command>(Status error) -> responder.fail(error);
+        }
+    }
 
-                    @Override
-                    public void failed(CommandFailure failure) {
-                        responder.fail(replicationError(failure, advice));
-                    }
-                }));
+    private interface ResultHandler<D> {
+        void handle(long logIndex, D result);
+    }
+
+    private <D extends CommandResult> CommandCallback expecting(
+            Class<D> expected,
+            ReplicationErrors.RetryAdvice advice,
+            ResultHandler<D> handler,
+            Consumer<Status> onError) {
+        return new CommandCallback() {
+            @Override
+            public void completed(long logIndex, CommandResult result) {
+                if (expected.isInstance(result)) {
+                    handler.handle(logIndex, expected.cast(result));
+                } else {
+                    onError.accept(rejectionError(result));
+                }
+            }
+
+            @Override
+            public void failed(CommandFailure failure) {
+                onError.accept(replicationError(failure, advice));
+            }
+        };
     }
 
     /** A single call may wait only if it is a long poll over HTTP, whose client has offered to wait for seconds. */
@@ -145,19 +181,16 @@ public final class CommandDispatcher {
 
     /** Returns the error for a result that is not the expected one. */
     public Status rejectionError(CommandResult commandResult) {
-        if (commandResult instanceof CommandResult.Rejected rejected
-                && rejected.reason() == RejectionReason.LIMIT_REACHED) {
+        if (!(commandResult instanceof CommandResult.Rejected rejected)) {
+            String message = "unexpected result for this request: "
+                    + commandResult.getClass().getSimpleName();
+            return ErrorStatuses.error(Code.INTERNAL, message, "UNEXPECTED_DECISION", Map.of())
+                    .build();
+        }
+        if (rejected.reason() == RejectionReason.LIMIT_REACHED) {
             meter.reached(LimitKind.STATE);
         }
-        return commandResult instanceof CommandResult.Rejected rejected
-                ? ApiErrors.rejected(rejected)
-                : ErrorStatuses.error(
-                                Code.INTERNAL,
-                                "unexpected result for this request: "
-                                        + commandResult.getClass().getSimpleName(),
-                                "UNEXPECTED_DECISION",
-                                Map.of())
-                        .build();
+        return ApiErrors.rejected(rejected);
     }
 
     /**

@@ -7,7 +7,6 @@ import dev.coordinator.lease.PoolName;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -121,40 +120,25 @@ public final class FieldViolations {
         return value.substring(0, value.offsetByCodePoints(0, MAX_CHARACTERS_OF_VALUE)) + "…";
     }
 
+    /** Ends the call if there are violations. */
+    public void throwIfAny() {
+        if (!isEmpty()) {
+            throw new ApiException(ApiErrors.invalidFields(this));
+        }
+    }
+
     /** Converts the request by {@code value} if there are no violations. */
     public <T> Validated<T> validated(Supplier<T> value) {
         return isEmpty() ? new Validated.Valid<>(value.get()) : new Validated.Invalid<>(ApiErrors.invalidFields(this));
     }
 
-    /** Result of checking a request. */
+    /** Result of checking a request on an event loop, where nothing is thrown. */
     public sealed interface Validated<T> {
 
-        /** Returns the error; empty: the request is valid. */
-        Optional<Status> error();
-
-        /** Processes a valid request, or responds with the error. */
-        default void ifValid(Responder<?> responder, Consumer<T> process) {
-            if (this instanceof Valid<T> valid) {
-                process.accept(valid.value());
-            } else {
-                responder.fail(error().orElseThrow());
-            }
-        }
-
         /** The request is valid. */
-        record Valid<T>(T value) implements Validated<T> {
-            @Override
-            public Optional<Status> error() {
-                return Optional.empty();
-            }
-        }
+        record Valid<T>(T value) implements Validated<T> {}
 
         /** The request is rejected. */
-        record Invalid<T>(Status status) implements Validated<T> {
-            @Override
-            public Optional<Status> error() {
-                return Optional.of(status);
-            }
-        }
+        record Invalid<T>(Status status) implements Validated<T> {}
     }
 }

@@ -1,138 +1,102 @@
 package dev.coordinator.server.api.call;
 
-import static dev.coordinator.lease.CommandResult.Rejected.unknownInstance;
 import static dev.coordinator.lease.CommandResult.Rejected.unknownPool;
 
+import com.google.rpc.Code;
 import com.google.rpc.Status;
-import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
-import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.server.api.call.CommandDispatcher.ResponseMapper;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.LastKnownState;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
+import io.grpc.Context;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/**
- * Executes reads for clients. Only the query itself blocks the state; responses are built afterwards, on the thread
- * that has read.
- */
-public final class QueryExecutor {
+/** Executes reads for clients. Each method waits for its result, and throws an {@link ApiException} if there is none. */
+public record QueryExecutor(StateReader reader, ReplicationErrors errors, Time time) {
 
-    private final StateReader stateReader;
-    private final ReplicationErrors errors;
-    private final Time time;
-    private final Optional<PoolName> probed;
-
-    public QueryExecutor(StateReader stateReader, ReplicationErrors errors, Time time) {
-        this(stateReader, errors, time, Optional.empty());
+    /** Runs a query with a small result. The log can't be applied meanwhile, so it must be quick. */
+    public <T> Indexed<T> read(ReadConsistency consistency, Function<LeaseStateMachine, T> query) {
+        return readAndConvert(consistency, query, Indexed::new);
     }
 
-    private QueryExecutor(StateReader stateReader, ReplicationErrors errors, Time time, Optional<PoolName> probed) {
-        this.time = time;
-        this.probed = probed;
-        this.stateReader = stateReader;
-        this.errors = errors;
+    /**
+     * Runs a query, and converts its result on the same thread while the log continues. For large results and long
+     * computations: the few threads of reads bound the CPUs and the memory that these need, however many calls wait.
+     */
+    public <T, R> R readAndConvert(
+            ReadConsistency consistency, Function<LeaseStateMachine, T> query, ResponseMapper<T, R> converter) {
+        return BlockingCalls.await(start(consistency, query, converter));
     }
 
-    /** Processes the result of a query, now or later. */
-    public interface ResultHandler<T> {
-        void handle(long logIndex, T result);
+    /** Waits until later stale reads see everything that a read with this consistency would see now. */
+    public void catchUp(ReadConsistency consistency) {
+        read(consistency, LeaseStateMachine::pools);
     }
 
-    /** Reads from a pool, or responds that the pool doesn't exist. */
-    public <T, R> void readPool(
-            PoolName pool,
-            ReadConsistency consistency,
-            Function<LeaseStateMachine, Optional<T>> query,
-            Responder<R> responder,
-            ResponseMapper<T, R> mapper) {
-        run(
-                consistency,
-                query,
-                responder,
-                (logIndex, result) -> result.ifPresentOrElse(
-                        found -> responder.buildAndSend(() -> mapper.of(logIndex, found)),
-                        () -> responder.fail(ApiErrors.rejected(unknownPool(pool)))));
+    /**
+     * Reads from one pool.
+     *
+     * @param orLastKnown whether the {@link LastKnownState} replaces a linearizable read that fails or is slow
+     */
+    public <T> Indexed<T> probe(
+            PoolName pool, ReadConsistency consistency, boolean orLastKnown, Function<LeaseStateMachine, T> query) {
+        if (!orLastKnown || consistency == ReadConsistency.STALE) {
+            return read(consistency, query);
+        }
+        Future<Indexed<T>> confirmed = start(consistency, query, Indexed::new);
+        try {
+            // A read through a leader that has just hung fails only after seconds.
+            return time.get(confirmed, LastKnownState.PATIENCE);
+        } catch (ExecutionException | TimeoutException _) {
+            Optional<LastKnownState<T>> known =
+                    BlockingCalls.awaitCallback(found -> LastKnownState.read(reader, pool, query, found));
+            return known.map(last -> new Indexed<>(last.logIndex(), last.result()))
+                    .orElseGet(() -> BlockingCalls.await(confirmed));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new ApiException(ApiErrors.nodeStopping());
+        }
     }
 
-    /** Result of a search for an instance. */
-    private record InstanceLookup(boolean isPool, Optional<InstanceView> instance) {}
-
-    /** Reads an instance, or responds that the pool or the instance doesn't exist. */
-    public <R> void readInstance(
-            PoolName pool,
-            InstanceId id,
-            ReadConsistency consistency,
-            Responder<R> responder,
-            ResponseMapper<InstanceView, R> mapper) {
-        run(
-                consistency,
-                machine -> new InstanceLookup(machine.view(pool).isPresent(), machine.instance(pool, id)),
-                responder,
-                (logIndex, found) -> found.instance()
-                        .ifPresentOrElse(
-                                view -> responder.buildAndSend(() -> mapper.of(logIndex, view)),
-                                () -> responder.fail(ApiErrors.rejected(
-                                        found.isPool() ? unknownInstance("instance_id", id) : unknownPool(pool)))));
-    }
-
-    /** Runs a query and sends the response. */
-    public <T, R> void read(
-            ReadConsistency consistency,
-            Function<LeaseStateMachine, T> query,
-            Responder<R> responder,
-            ResponseMapper<T, R> mapper) {
-        run(
-                consistency,
-                query,
-                responder,
-                (logIndex, result) -> responder.buildAndSend(() -> mapper.of(logIndex, result)));
-    }
-
-    /** Runs a query, or responds that there is no result. */
-    public <T> void run(
-            ReadConsistency consistency,
-            Function<LeaseStateMachine, T> query,
-            Responder<?> responder,
-            ResultHandler<T> handler) {
-        read(consistency, query, new StateReader.ReadCallback<>() {
+    private <T, R> Future<R> start(
+            ReadConsistency consistency, Function<LeaseStateMachine, T> query, ResponseMapper<T, R> converter) {
+        Context call = Context.current();
+        CompletableFuture<R> converted = new CompletableFuture<>();
+        consistency.read(reader, query, new StateReader.ReadCallback<>() {
             @Override
             public void succeeded(long logIndex, T result) {
-                handler.handle(logIndex, result);
+                try {
+                    if (call.isCancelled()) {
+                        throw new ApiException(Status.newBuilder()
+                                .setCode(Code.CANCELLED_VALUE)
+                                .build());
+                    }
+                    converted.complete(converter.of(logIndex, result));
+                } catch (RuntimeException e) {
+                    converted.completeExceptionally(e);
+                }
             }
 
             @Override
             public void failed(CommandFailure failure) {
-                responder.fail(toError(failure));
+                converted.completeExceptionally(new ApiException(toError(failure)));
             }
         });
+        return converted;
     }
 
-    public <T> void read(
-            ReadConsistency consistency,
-            Function<LeaseStateMachine, T> query,
-            StateReader.ReadCallback<T> readCallback) {
-        switch (consistency) {
-            case LINEARIZABLE ->
-                probed.ifPresentOrElse(
-                        pool -> new ProbeRead<>(stateReader, pool, query, readCallback).start(time),
-                        () -> stateReader.readLinearizable(query, readCallback));
-            case STALE -> stateReader.readStale(query, readCallback);
-        }
-    }
-
-    /** Returns an executor whose linearizable reads are {@linkplain ProbeRead probes} of this pool. */
-    public QueryExecutor orLastKnown(PoolName pool) {
-        return new QueryExecutor(stateReader, errors, time, Optional.of(pool));
-    }
-
-    /** Copies the state that this node has applied; blocks. */
-    public StateReader.StateCopy copyState() {
-        return stateReader.copyState();
+    /** Returns what a query has found of a pool, or throws that the pool doesn't exist. */
+    public static <T> T existing(PoolName pool, Optional<T> found) {
+        return found.orElseThrow(() -> new ApiException(ApiErrors.rejected(unknownPool(pool))));
     }
 
     public Status toError(CommandFailure failure) {
@@ -146,15 +110,19 @@ public final class QueryExecutor {
         /** Sees what this node has applied, which may be behind the leader. */
         STALE;
 
-        public static ReadConsistency parse(Consistency wire, int number, FieldViolations violations) {
-            return switch (wire) {
-                case CONSISTENCY_UNSPECIFIED, CONSISTENCY_LINEARIZABLE -> LINEARIZABLE;
-                case CONSISTENCY_STALE -> STALE;
-                case UNRECOGNIZED -> {
-                    violations.add("consistency", "LINEARIZABLE or STALE", number);
-                    yield LINEARIZABLE;
-                }
-            };
+        /** Parses the number of a {@link Consistency}. */
+        public static ReadConsistency parse(int number, FieldViolations violations) {
+            violations.require(Consistency.forNumber(number) != null, "consistency", "LINEARIZABLE or STALE", number);
+            return number == Consistency.CONSISTENCY_STALE_VALUE ? STALE : LINEARIZABLE;
+        }
+
+        /** Starts a read with this consistency, and doesn't wait. */
+        public <T> void read(
+                StateReader reader, Function<LeaseStateMachine, T> query, StateReader.ReadCallback<T> callback) {
+            switch (this) {
+                case LINEARIZABLE -> reader.readLinearizable(query, callback);
+                case STALE -> reader.readStale(query, callback);
+            }
         }
     }
 }

@@ -17,20 +17,25 @@ public record RequestedBy(String requestedBy, String comment) {
      *
      * @param request has the fields requested_by and comment
      */
-    public static RequestedBy of(Message request) {
-        return new RequestedBy(text(request, "requested_by"), text(request, "comment"));
+    public static RequestedBy parse(Message request, FieldViolations violations) {
+        RequestedBy stated = new RequestedBy(text(request, "requested_by"), text(request, "comment"));
+        violations.requireText("requested_by", stated.requestedBy, MAX_CHARACTERS_OF_NAME);
+        violations.requireText("comment", stated.comment, Requester.MAX_CHARACTERS);
+        return stated;
+    }
+
+    /** Reads the requester as the last field of a request, and ends the call if any field is invalid. */
+    public static Requester parseLast(Message request, FieldViolations violations) {
+        RequestedBy stated = parse(request, violations);
+        violations.throwIfAny();
+        return stated.toRequester();
     }
 
     public static String text(Message request, String field) {
         return (String) request.getField(request.getDescriptorForType().findFieldByName(field));
     }
 
-    public void validate(FieldViolations violations) {
-        violations.requireText("requested_by", requestedBy, MAX_CHARACTERS_OF_NAME);
-        violations.requireText("comment", comment, Requester.MAX_CHARACTERS);
-    }
-
-    /** Returns the requester to be stored. Must be called on the thread that starts the call. */
+    /** Returns the requester to be stored. Must be called in the context of the call. */
     public Requester toRequester() {
         return new Requester(Caller.current().auditName(requestedBy), comment);
     }

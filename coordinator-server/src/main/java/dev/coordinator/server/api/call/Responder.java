@@ -25,30 +25,36 @@ public final class Responder<R> {
 
     /** Must be called on the thread that starts the call. */
     public static <R> Responder<R> to(StreamObserver<R> observer, CallExecutors executors) {
+        return to(observer, executors, () -> {});
+    }
+
+    static <R> Responder<R> to(StreamObserver<R> observer, CallExecutors executors, Runnable onCancel) {
         ServerCallStreamObserver<R> call = (ServerCallStreamObserver<R>) observer;
-        call.setOnCancelHandler(() -> {});
+        call.setOnCancelHandler(onCancel);
         return new Responder<>(call, executors.current());
     }
 
     /** Builds the response on the call's event loop, to relieve the calling thread, and sends it. */
     public void send(Supplier<R> message) {
-        executor.run(() -> build(message, this::sendNow));
+        executor.run(() -> {
+            if (!call.isCancelled()) {
+                build(message, this::sendNow);
+            }
+        });
     }
 
-    /**
-     * Builds the response on the calling thread, then sends it. For long responses, which would block the event loop.
-     */
-    public void buildAndSend(Supplier<R> message) {
+    /** Builds the response on the calling thread, even if the client has cancelled, and sends it. */
+    void buildAndSend(Supplier<R> message) {
         build(message, made -> executor.run(() -> sendNow(made)));
     }
 
     private void build(Supplier<R> message, Consumer<R> whenMade) {
-        if (call.isCancelled()) {
-            return;
-        }
         R made;
         try {
             made = message.get();
+        } catch (ApiException e) {
+            fail(e.status());
+            return;
         } catch (RuntimeException e) {
             LOG.error("event=answer-not-made", e);
             fail(ApiErrors.internalError());

@@ -5,11 +5,13 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.call.ApiException;
 import dev.coordinator.server.api.call.ApiServerConfig;
-import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.Caller;
 import dev.coordinator.server.api.call.CallerNames;
-import dev.coordinator.server.api.call.Responder;
+import dev.coordinator.server.api.call.QueryExecutor;
+import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.message.EnumProtoMapper;
 import dev.coordinator.server.api.text.MemoryFindings;
@@ -24,9 +26,7 @@ import dev.coordinator.server.config.PoolPattern;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.server.link.QuorumForecast;
-import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
-import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.ClusterServiceGrpc;
@@ -34,14 +34,12 @@ import dev.coordinator.v1.ConfiguredWebhooks;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetMetricsRequest;
 import dev.coordinator.v1.GetMetricsResponse;
-import dev.coordinator.v1.JsonWebKeySet;
 import dev.coordinator.v1.ListNodeChangesRequest;
 import dev.coordinator.v1.ListNodeChangesResponse;
-import dev.coordinator.v1.ListVerificationKeysRequest;
 import dev.coordinator.v1.MemoryUse;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,7 +50,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** gRPC service for the status of this node and of the cluster as this node knows it. Works without a quorum. */
-public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
+public final class ClusterEndpoint {
 
     /** Typical metrics have some tens of thousands of bytes, unless single pools have series of their own. */
     private static final int MAX_BYTES_OF_METRICS = 1 << 20;
@@ -63,7 +61,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     private final ClusterContext nodes;
     private final NodeDrain nodeDrain;
     private final CallerNames callerNames;
-    private final CallExecutors executors;
+    private final QueryExecutor queries;
     private final Time time;
     private final long startedNanos;
 
@@ -74,7 +72,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
             ClusterContext nodes,
             NodeDrain nodeDrain,
             CallerNames callerNames,
-            CallExecutors executors,
+            QueryExecutor queries,
             Time time) {
         this.time = time;
         this.startedNanos = time.nanoTime();
@@ -84,7 +82,18 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         this.nodes = nodes;
         this.nodeDrain = nodeDrain;
         this.callerNames = callerNames;
-        this.executors = executors;
+        this.queries = queries;
+    }
+
+    public ServerServiceDefinition bind(BlockingCalls calls) {
+        return ServerServiceDefinition.builder(ClusterServiceGrpc.getServiceDescriptor())
+                .addMethod(ClusterServiceGrpc.getStatusMethod(), calls.blocking(this::status))
+                .addMethod(ClusterServiceGrpc.getListNodeChangesMethod(), calls.blocking(this::listNodeChanges))
+                .addMethod(ClusterServiceGrpc.getGetMetricsMethod(), calls.blocking(this::getMetrics))
+                .addMethod(
+                        ClusterServiceGrpc.getListVerificationKeysMethod(),
+                        calls.immediate(_ -> ClusterProtoMapper.toKeySet(state.signingContext())))
+                .build();
     }
 
     /** @param missing patterns of required pools that no pool matches */
@@ -96,6 +105,10 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
             int rules,
             StateUsage usage,
             List<PoolPattern> missing) {
+        static Counts withoutPools(int rules, StateUsage usage) {
+            return new Counts(0, 0, 0, ClusterTime.ZERO, rules, usage, List.of());
+        }
+
         static Counts of(LeaseStateMachine machine, List<PoolPattern> required) {
             return new Counts(
                     machine.pools(),
@@ -110,64 +123,44 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         }
     }
 
-    @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        Responder<StatusResponse> responder = Responder.to(observer, executors);
+    private StatusResponse status(StatusRequest request) {
         Caller caller = Caller.current();
         boolean leads = state.status().get().role() == LogStatus.RaftRole.LEADER;
         List<PoolPattern> required = settings.requiredPools().patterns().stream()
                 .filter(pattern -> leads && caller.mayRead(pattern.text()))
                 .toList();
-        state.stateReader().readStale(machine -> Counts.of(machine, required), new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, Counts counts) {
-                responder.send(() -> response(counts));
-            }
-
-            @Override
-            public void failed(CommandFailure commandFailure) {
-                responder.send(() -> response(new Counts(0, 0, 0, ClusterTime.ZERO, 0, StateUsage.NONE, List.of())));
-            }
-        });
+        Counts counts;
+        try {
+            counts = queries.read(ReadConsistency.STALE, machine -> Counts.of(machine, required))
+                    .value();
+        } catch (ApiException _) {
+            counts = Counts.withoutPools(0, StateUsage.NONE);
+        }
+        return response(counts, nodes.peerStatusTracker().lagByNode());
     }
 
-    @Override
-    public void listNodeChanges(ListNodeChangesRequest request, StreamObserver<ListNodeChangesResponse> observer) {
+    private ListNodeChangesResponse listNodeChanges(ListNodeChangesRequest request) {
         RosterHistory rosterHistory = nodes.rosterHolder().history();
-        Responder.to(observer, executors)
-                .send(() -> ListNodeChangesResponse.newBuilder()
-                        .addAllChanges(ClusterProtoMapper.changesToProto(rosterHistory.history()))
-                        .setRosterVersion(rosterHistory.roster().version())
-                        .setNodeId(settings.self().value())
-                        .build());
+        return ListNodeChangesResponse.newBuilder()
+                .addAllChanges(ClusterProtoMapper.changesToProto(rosterHistory.history()))
+                .setRosterVersion(rosterHistory.roster().version())
+                .setNodeId(settings.self().value())
+                .build();
     }
 
-    @Override
-    public void listVerificationKeys(ListVerificationKeysRequest request, StreamObserver<JsonWebKeySet> observer) {
-        Responder.to(observer, executors).send(() -> ClusterProtoMapper.toKeySet(state.signingContext()));
-    }
-
-    @Override
-    public void getMetrics(GetMetricsRequest request, StreamObserver<GetMetricsResponse> observer) {
-        Responder<GetMetricsResponse> responder = Responder.to(observer, executors);
-        nodes.self()
-                .metrics(text -> responder.buildAndSend(() -> {
-                    TruncatedMetrics families = TruncatedMetrics.truncate(text, MAX_BYTES_OF_METRICS);
-                    return GetMetricsResponse.newBuilder()
-                            .setNodeId(settings.self().value())
-                            .setText(families.text())
-                            .addAllLeftOut(families.leftOut())
-                            .build();
-                }));
+    private GetMetricsResponse getMetrics(GetMetricsRequest request) {
+        String all = BlockingCalls.awaitCallback(nodes.self()::metrics);
+        TruncatedMetrics families = TruncatedMetrics.truncate(all, MAX_BYTES_OF_METRICS);
+        return GetMetricsResponse.newBuilder()
+                .setNodeId(settings.self().value())
+                .setText(families.text())
+                .addAllLeftOut(families.leftOut())
+                .build();
     }
 
     /** The status without anything about pools, and without a request to the other nodes. */
     public StatusResponse ownStatus(int rules, StateUsage usage) {
-        return response(new Counts(0, 0, 0, ClusterTime.ZERO, rules, usage, List.of()), Map.of());
-    }
-
-    private StatusResponse response(Counts counts) {
-        return response(counts, nodes.peerStatusTracker().lagByNode());
+        return response(Counts.withoutPools(rules, usage), Map.of());
     }
 
     private StatusResponse response(Counts counts, Map<NodeId, Long> behind) {

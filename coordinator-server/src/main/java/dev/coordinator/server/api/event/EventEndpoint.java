@@ -3,57 +3,47 @@ package dev.coordinator.server.api.event;
 import dev.coordinator.lease.HistoryView;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
-import dev.coordinator.server.api.call.CallExecutors;
-import dev.coordinator.server.api.call.Caller;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
-import dev.coordinator.server.api.call.Responder;
-import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.query.PagedScanner;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.ListEventsRequest;
 import dev.coordinator.v1.ListEventsResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.Optional;
 
 /** gRPC service for the events of all pools. */
-public final class EventEndpoint extends EventServiceGrpc.EventServiceImplBase {
+public final class EventEndpoint {
 
     private final QueryExecutor queries;
     private final HistoryScanner scanner;
-    private final CallExecutors executors;
     private final Time time;
 
-    public EventEndpoint(StateAccess state, QueryExecutor queries, CallExecutors executors, Time time) {
+    public EventEndpoint(QueryExecutor queries, Time time) {
         this.queries = queries;
-        this.scanner = new HistoryScanner(state.stateReader(), time);
-        this.executors = executors;
+        this.scanner = new HistoryScanner(queries.reader(), time);
         this.time = time;
     }
 
-    @Override
-    public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> observer) {
-        Responder<ListEventsResponse> responder = Responder.to(observer, executors);
-        Caller caller = Caller.current();
+    public ServerServiceDefinition bind(BlockingCalls calls) {
+        return ServerServiceDefinition.builder(EventServiceGrpc.getServiceDescriptor())
+                .addMethod(EventServiceGrpc.getListEventsMethod(), calls.blocking(this::listEvents))
+                .build();
+    }
+
+    private ListEventsResponse listEvents(ListEventsRequest request) {
         FieldViolations violations = new FieldViolations();
-        ReadConsistency consistency =
-                ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
-        EventSearch.parse(request, time.millis(), violations)
-                .ifValid(
-                        responder,
-                        search -> queries.run(
-                                consistency,
-                                LeaseStateMachine::pools,
-                                responder,
-                                (logIndex, pools) -> scanner.scan(
-                                        caller,
-                                        search,
-                                        () -> responder.buildAndSend(search::response),
-                                        failure -> responder.fail(queries.toError(failure)))));
+        ReadConsistency consistency = ReadConsistency.parse(request.getConsistencyValue(), violations);
+        EventSearch search = EventSearch.parse(request, time.millis(), violations);
+
+        queries.catchUp(consistency);
+        scanner.scanAndWait(search, queries);
+        return search.response();
     }
 
     private static final class HistoryScanner extends PagedScanner<EventSearch, HistoryView> {

@@ -2,7 +2,6 @@ package dev.coordinator.server.api.event;
 
 import dev.coordinator.lease.HistoryView;
 import dev.coordinator.server.api.call.FieldViolations;
-import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.api.query.LabelFilter;
 import dev.coordinator.server.api.query.PoolSearch;
@@ -53,7 +52,7 @@ final class EventSearch {
                 : Math.max(0, Math.min(untilMillis, nowMillis) - DEFAULT_RANGE_MILLIS);
     }
 
-    static Validated<EventSearch> parse(ListEventsRequest request, long nowMillis, FieldViolations violations) {
+    static EventSearch parse(ListEventsRequest request, long nowMillis, FieldViolations violations) {
         violations.requireUnsigned("since_ms", request.getSinceMs());
         violations.requireUnsigned("until_ms", request.getUntilMs());
         violations.require(
@@ -70,7 +69,8 @@ final class EventSearch {
         int limit = request.getLimit();
         violations.require(
                 limit >= 0 && limit <= MAX_LIMIT, "limit", "1 to " + MAX_LIMIT + ", or 0 for " + DEFAULT_LIMIT, limit);
-        return violations.validated(() -> new EventSearch(request, nowMillis));
+        violations.throwIfAny();
+        return new EventSearch(request, nowMillis);
     }
 
     void visit(HistoryView history) {

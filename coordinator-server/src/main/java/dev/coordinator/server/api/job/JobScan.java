@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * One pass over the pools that have jobs, in order of name. The state is locked for one page at a time, and a pool
- * without jobs costs only a look at its labels. It serves a page of the list of jobs, and the metrics. Requests that count all
- * jobs share the passes of {@link JobCountScanner}.
+ * without jobs costs only a look at its labels. It serves the metrics. Requests that count all jobs share the
+ * passes of {@link JobCountScanner}.
  *
  * @param prefix of the names of the pools
  * @param visitor returns whether the pass continues

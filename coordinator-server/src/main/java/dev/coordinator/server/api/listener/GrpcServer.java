@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * gRPC server of a node. Sets every limit that the library leaves open: with the defaults a single connection could use
- * all memory. Calls run on the event loops, as no service blocks.
+ * all memory. Calls start on the event loops, and a service that blocks must leave them.
  */
 public final class GrpcServer {
 

@@ -4,109 +4,84 @@ import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.lease.CheckpointsView;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
-import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Precondition;
-import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.CommandDispatcher;
 import dev.coordinator.server.api.call.FieldViolations;
-import dev.coordinator.server.api.call.FieldViolations.Validated;
+import dev.coordinator.server.api.call.Indexed;
 import dev.coordinator.server.api.call.QueryExecutor;
-import dev.coordinator.server.api.call.ReplicationErrors;
+import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
+import dev.coordinator.server.api.call.ReplicationErrors.RetryAdvice;
 import dev.coordinator.server.api.call.RequestConditions;
 import dev.coordinator.server.api.call.RequestedBy;
-import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.GetCheckpointsRequest;
 import dev.coordinator.v1.GetCheckpointsResponse;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import dev.coordinator.v1.UpdateCheckpointsResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** gRPC service with which operators read and change checkpoints. */
-public final class CheckpointEndpoint extends CheckpointServiceGrpc.CheckpointServiceImplBase {
+public record CheckpointEndpoint(QueryExecutor queries, CommandDispatcher commands) {
 
-    private final QueryExecutor queries;
-    private final CommandDispatcher commands;
-    private final CallExecutors executors;
-
-    public CheckpointEndpoint(QueryExecutor queries, CommandDispatcher commands, CallExecutors executors) {
-        this.queries = queries;
-        this.commands = commands;
-        this.executors = executors;
+    public ServerServiceDefinition bind(BlockingCalls calls) {
+        return ServerServiceDefinition.builder(CheckpointServiceGrpc.getServiceDescriptor())
+                .addMethod(CheckpointServiceGrpc.getGetCheckpointsMethod(), calls.blocking(this::getCheckpoints))
+                .addMethod(CheckpointServiceGrpc.getUpdateCheckpointsMethod(), calls.blocking(this::updateCheckpoints))
+                .build();
     }
 
-    @Override
-    public void getCheckpoints(GetCheckpointsRequest request, StreamObserver<GetCheckpointsResponse> observer) {
-        Responder<GetCheckpointsResponse> responder = Responder.to(observer, executors);
-        FieldViolations violations = new FieldViolations();
-        violations.requirePool(request.getPool());
-        violations
-                .validated(() -> new PoolName(request.getPool()))
-                .ifValid(
-                        responder,
-                        pool -> queries.readPool(
-                                pool,
-                                QueryExecutor.ReadConsistency.LINEARIZABLE,
-                                machine -> read(machine, pool),
-                                responder,
-                                CheckpointEndpoint::response));
-    }
-
-    /** Result of a read. */
     private record Found(CheckpointsView view, PoolCheckpoints stored) {}
 
-    private static Optional<Found> read(LeaseStateMachine machine, PoolName pool) {
-        return machine.view(pool)
-                .map(view -> new Found(machine.checkpoints(pool).orElseThrow(), view.checkpoints()));
-    }
+    private GetCheckpointsResponse getCheckpoints(GetCheckpointsRequest request) {
+        FieldViolations violations = new FieldViolations();
+        violations.requirePool(request.getPool());
+        violations.throwIfAny();
 
-    private static GetCheckpointsResponse response(long logIndex, Found found) {
+        PoolName pool = new PoolName(request.getPool());
+        Indexed<Optional<Found>> read = queries.read(
+                ReadConsistency.LINEARIZABLE,
+                machine -> machine.view(pool)
+                        .map(view -> new Found(machine.checkpoints(pool).orElseThrow(), view.checkpoints())));
+        Found found = QueryExecutor.existing(pool, read.value());
         GetCheckpointsResponse.Builder response = GetCheckpointsResponse.newBuilder()
                 .setCheckpoints(PoolProtoMapper.checkpoints(found.view()))
                 .setWrittenByEpoch(found.stored().writtenByEpoch())
-                .setLogIndex(logIndex);
+                .setLogIndex(read.logIndex());
         if (found.stored().writtenWallMillis() != 0) {
             response.setWrittenAt(PoolProtoMapper.timestamp(found.stored().writtenWallMillis()));
         }
         return response.build();
     }
 
-    @Override
-    public void updateCheckpoints(
-            UpdateCheckpointsRequest request, StreamObserver<UpdateCheckpointsResponse> observer) {
-        commands.submit(
-                parse(request),
-                ReplicationErrors.RetryAdvice.CHECK_POOL_FIRST,
-                Responder.to(observer, executors),
-                CommandResult.CheckpointsUpdated.class,
-                (logIndex, updated) -> UpdateCheckpointsResponse.newBuilder()
-                        .setCheckpoints(PoolProtoMapper.checkpoints(updated.checkpoints()))
-                        .setLogIndex(logIndex)
-                        .build());
+    private UpdateCheckpointsResponse updateCheckpoints(UpdateCheckpointsRequest request) {
+        var updated =
+                commands.execute(parse(request), RetryAdvice.CHECK_POOL_FIRST, CommandResult.CheckpointsUpdated.class);
+        return UpdateCheckpointsResponse.newBuilder()
+                .setCheckpoints(PoolProtoMapper.checkpoints(updated.value().checkpoints()))
+                .setLogIndex(updated.logIndex())
+                .build();
     }
 
-    private static Validated<Command.UpdateCheckpoints> parse(UpdateCheckpointsRequest request) {
+    private static Command parse(UpdateCheckpointsRequest request) {
         FieldViolations violations = new FieldViolations();
-        RequestedBy requester = RequestedBy.of(request);
         violations.requirePool(request.getPool());
-        requester.validate(violations);
+        RequestedBy requester = RequestedBy.parse(request, violations);
         SortedMap<String, String> values = new TreeMap<>(request.getValuesMap());
         violations.require(
-                request.getClear() || request.getValuesCount() > 0,
-                "values",
-                "at least 1 checkpoint unless clear is set",
-                0);
+                request.getClear() || !values.isEmpty(), "values", "at least 1 checkpoint unless clear is set", 0);
         PoolCheckpoints.rejectionOf(values)
                 .filter(rejection -> rejection.outcome() == CheckpointResult.WriteOutcome.INVALID)
                 .ifPresent(rejection -> violations.add("values", rejection.message()));
         Optional<Precondition> precondition = RequestConditions.parse(request, violations);
-        return violations.validated(() -> new Command.UpdateCheckpoints(
-                new PoolName(request.getPool()), values, request.getClear(), requester.toRequester(), precondition));
+        violations.throwIfAny();
+        return new Command.UpdateCheckpoints(
+                new PoolName(request.getPool()), values, request.getClear(), requester.toRequester(), precondition);
     }
 }

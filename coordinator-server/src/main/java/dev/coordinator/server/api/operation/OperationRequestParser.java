@@ -9,8 +9,8 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Precondition;
+import dev.coordinator.server.api.call.ApiException;
 import dev.coordinator.server.api.call.FieldViolations;
-import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.call.RequestConditions;
 import dev.coordinator.server.api.call.RequestedBy;
 import dev.coordinator.server.replication.codec.SettingsFields;
@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 
 /**
  * Validates operations on pools and converts them to commands. Limits of durations depend on the state, so the state
- * machine checks them.
+ * machine checks them. Each method throws an {@link ApiException} for an invalid request.
  */
 public final class OperationRequestParser {
 
@@ -45,19 +45,18 @@ public final class OperationRequestParser {
     /** @param request every operation has the fields pool, requested_by and comment */
     private OperationRequestParser(Message request) {
         this.pool = RequestedBy.text(request, "pool");
-        this.requester = RequestedBy.of(request);
         violations.requirePool(pool);
-        requester.validate(violations);
+        this.requester = RequestedBy.parse(request, violations);
         this.precondition = RequestConditions.parse(request, violations);
     }
 
-    static Validated<Command.Operate> parse(SwitchOverRequest request) {
+    static Command.Operate parse(SwitchOverRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.validateTarget(request.getTo());
         return parser.toCommand(() -> new Operation.Switchover(optional(request.getTo()), request.getInterruptJobs()));
     }
 
-    static Validated<Command.Operate> parse(ScheduleSwitchOverRequest request) {
+    static Command.Operate parse(ScheduleSwitchOverRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.validateTarget(request.getTo());
         parser.validateInstant("at", request.hasAt(), request.getAt());
@@ -65,11 +64,11 @@ public final class OperationRequestParser {
                 () -> new Operation.Schedule(optional(request.getTo()), Timestamps.toMillis(request.getAt())));
     }
 
-    static Validated<Command.Operate> parse(CancelSwitchOverRequest request) {
+    static Command.Operate parse(CancelSwitchOverRequest request) {
         return new OperationRequestParser(request).toCommand(Operation.Unschedule::new);
     }
 
-    static Validated<Command.Operate> parse(FailOverRequest request) {
+    static Command.Operate parse(FailOverRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.validateTarget(request.getTo());
         // The operation has an epoch of its own, which every version of the rules checks.
@@ -81,21 +80,21 @@ public final class OperationRequestParser {
                 parser.precondition.filter(each -> request.hasSuccessor()));
     }
 
-    static Validated<Command.Operate> parse(CallOffHandoverRequest request) {
+    static Command.Operate parse(CallOffHandoverRequest request) {
         return new OperationRequestParser(request).toCommand(Operation.CallOff::new);
     }
 
-    static Validated<Command.Operate> parse(PauseRequest request) {
+    static Command.Operate parse(PauseRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.violations.requireUnsigned("for_ms", request.getForMs());
         return parser.toCommand(() -> new Operation.Pause(optional(request.hasForMs(), request.getForMs())));
     }
 
-    static Validated<Command.Operate> parse(ResumeRequest request) {
+    static Command.Operate parse(ResumeRequest request) {
         return new OperationRequestParser(request).toCommand(Operation.Resume::new);
     }
 
-    static Validated<Command.Operate> parse(CordonRequest request) {
+    static Command.Operate parse(CordonRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.violations.requireInstance(request.getInstanceId());
         parser.violations.requireUnsigned("for_ms", request.getForMs());
@@ -103,13 +102,13 @@ public final class OperationRequestParser {
                 InstanceId.of(request.getInstanceId()), optional(request.hasForMs(), request.getForMs())));
     }
 
-    static Validated<Command.Operate> parse(UncordonRequest request) {
+    static Command.Operate parse(UncordonRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.violations.requireInstance(request.getInstanceId());
         return parser.toCommand(() -> new Operation.Uncordon(InstanceId.of(request.getInstanceId())));
     }
 
-    static Validated<Command.Operate> parse(EvictRequest request) {
+    static Command.Operate parse(EvictRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.violations.requireInstance(request.getInstanceId());
         return parser.toCommand(() -> new Operation.Evict(
@@ -117,12 +116,12 @@ public final class OperationRequestParser {
                 Optional.of(new IncarnationId(request.getIncarnation())).filter(id -> !id.isBare())));
     }
 
-    static Validated<Command.Operate> parse(DeletePoolRequest request) {
+    static Command.Operate parse(DeletePoolRequest request) {
         return new OperationRequestParser(request).toCommand(Operation.Delete::new);
     }
 
     /** Rules between settings depend on the present ones, so the state machine checks those. */
-    public static Validated<Command.SetPoolSettings> parse(UpdatePoolSettingsRequest request) {
+    public static Command.SetPoolSettings parse(UpdatePoolSettingsRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         FieldViolations violations = parser.violations;
         PoolSettings set = request.getSettings();
@@ -136,8 +135,9 @@ public final class OperationRequestParser {
                 "settings.min_candidates",
                 "at most " + Integer.MAX_VALUE,
                 Integer.toUnsignedLong(set.getMinCandidates()));
-        return violations.validated(() -> new Command.SetPoolSettings(
-                new PoolName(request.getPool()), SettingsFields.read(set), parser.requester.toRequester()));
+        violations.throwIfAny();
+        return new Command.SetPoolSettings(
+                new PoolName(request.getPool()), SettingsFields.read(set), parser.requester.toRequester());
     }
 
     private void validateTarget(String to) {
@@ -152,13 +152,13 @@ public final class OperationRequestParser {
         }
     }
 
-    private Validated<Command.Operate> toCommand(Supplier<Operation> operation) {
+    private Command.Operate toCommand(Supplier<Operation> operation) {
         return toCommand(operation, precondition);
     }
 
-    private Validated<Command.Operate> toCommand(Supplier<Operation> operation, Optional<Precondition> required) {
-        return violations.validated(
-                () -> new Command.Operate(new PoolName(pool), operation.get(), requester.toRequester(), required));
+    private Command.Operate toCommand(Supplier<Operation> operation, Optional<Precondition> required) {
+        violations.throwIfAny();
+        return new Command.Operate(new PoolName(pool), operation.get(), requester.toRequester(), required);
     }
 
     private static Optional<InstanceId> optional(String instance) {

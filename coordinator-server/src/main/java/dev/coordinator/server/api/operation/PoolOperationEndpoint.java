@@ -1,14 +1,11 @@
 package dev.coordinator.server.api.operation;
 
-import com.google.protobuf.Message;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceId;
-import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.CommandDispatcher;
-import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.call.ReplicationErrors.RetryAdvice;
-import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CallOffHandoverResponse;
 import dev.coordinator.v1.CancelSwitchOverRequest;
@@ -33,131 +30,94 @@ import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.SwitchOverResponse;
 import dev.coordinator.v1.UncordonRequest;
 import dev.coordinator.v1.UncordonResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 
 /** gRPC service for operations on pools. */
-public final class PoolOperationEndpoint extends PoolOperationsServiceGrpc.PoolOperationsServiceImplBase {
+public record PoolOperationEndpoint(CommandDispatcher commands) {
 
-    private final CommandDispatcher commands;
-    private final CallExecutors executors;
-
-    public PoolOperationEndpoint(CommandDispatcher commands, CallExecutors executors) {
-        this.commands = commands;
-        this.executors = executors;
+    public ServerServiceDefinition bind(BlockingCalls calls) {
+        return ServerServiceDefinition.builder(PoolOperationsServiceGrpc.getServiceDescriptor())
+                .addMethod(PoolOperationsServiceGrpc.getSwitchOverMethod(), calls.blocking(this::switchOver))
+                .addMethod(
+                        PoolOperationsServiceGrpc.getScheduleSwitchOverMethod(),
+                        calls.blocking(this::scheduleSwitchOver))
+                .addMethod(
+                        PoolOperationsServiceGrpc.getCancelSwitchOverMethod(), calls.blocking(this::cancelSwitchOver))
+                .addMethod(PoolOperationsServiceGrpc.getFailOverMethod(), calls.blocking(this::failOver))
+                .addMethod(PoolOperationsServiceGrpc.getCallOffHandoverMethod(), calls.blocking(this::callOffHandover))
+                .addMethod(PoolOperationsServiceGrpc.getPauseMethod(), calls.blocking(this::pause))
+                .addMethod(PoolOperationsServiceGrpc.getResumeMethod(), calls.blocking(this::resume))
+                .addMethod(PoolOperationsServiceGrpc.getCordonMethod(), calls.blocking(this::cordon))
+                .addMethod(PoolOperationsServiceGrpc.getUncordonMethod(), calls.blocking(this::uncordon))
+                .addMethod(PoolOperationsServiceGrpc.getEvictMethod(), calls.blocking(this::evict))
+                .addMethod(PoolOperationsServiceGrpc.getDeletePoolMethod(), calls.blocking(this::deletePool))
+                .build();
     }
 
-    @Override
-    public void switchOver(SwitchOverRequest request, StreamObserver<SwitchOverResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                RetryAdvice.CHECK_POOL_FIRST,
-                observer,
-                SwitchOverResponse.newBuilder());
+    private SwitchOverResponse switchOver(SwitchOverRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.CHECK_POOL_FIRST);
+        return SwitchOverResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void scheduleSwitchOver(
-            ScheduleSwitchOverRequest request, StreamObserver<ScheduleSwitchOverResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                RetryAdvice.SAME_REQUEST,
-                observer,
-                ScheduleSwitchOverResponse.newBuilder());
+    private ScheduleSwitchOverResponse scheduleSwitchOver(ScheduleSwitchOverRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST);
+        return ScheduleSwitchOverResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void cancelSwitchOver(CancelSwitchOverRequest request, StreamObserver<CancelSwitchOverResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                RetryAdvice.SAME_REQUEST,
-                observer,
-                CancelSwitchOverResponse.newBuilder());
+    private CancelSwitchOverResponse cancelSwitchOver(CancelSwitchOverRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST);
+        return CancelSwitchOverResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void failOver(FailOverRequest request, StreamObserver<FailOverResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                RetryAdvice.CHECK_POOL_FIRST,
-                observer,
-                FailOverResponse.newBuilder());
+    private FailOverResponse failOver(FailOverRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.CHECK_POOL_FIRST);
+        return FailOverResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void callOffHandover(CallOffHandoverRequest request, StreamObserver<CallOffHandoverResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                RetryAdvice.SAME_REQUEST,
-                observer,
-                CallOffHandoverResponse.newBuilder());
+    private CallOffHandoverResponse callOffHandover(CallOffHandoverRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST);
+        return CallOffHandoverResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void pause(PauseRequest request, StreamObserver<PauseResponse> observer) {
-        submit(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST, observer, PauseResponse.newBuilder());
+    private PauseResponse pause(PauseRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST);
+        return PauseResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void resume(ResumeRequest request, StreamObserver<ResumeResponse> observer) {
-        submit(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST, observer, ResumeResponse.newBuilder());
+    private ResumeResponse resume(ResumeRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST);
+        return ResumeResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void cordon(CordonRequest request, StreamObserver<CordonResponse> observer) {
-        submit(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST, observer, CordonResponse.newBuilder());
+    private CordonResponse cordon(CordonRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST);
+        return CordonResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void uncordon(UncordonRequest request, StreamObserver<UncordonResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                RetryAdvice.SAME_REQUEST,
-                observer,
-                UncordonResponse.newBuilder());
+    private UncordonResponse uncordon(UncordonRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.SAME_REQUEST);
+        return UncordonResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void evict(EvictRequest request, StreamObserver<EvictResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                request.getIncarnation() == 0 ? RetryAdvice.CHECK_POOL_FIRST : RetryAdvice.SAME_REQUEST,
-                observer,
-                EvictResponse.newBuilder());
+    private EvictResponse evict(EvictRequest request) {
+        RetryAdvice advice = request.getIncarnation() == 0 ? RetryAdvice.CHECK_POOL_FIRST : RetryAdvice.SAME_REQUEST;
+        Outlook outlook = operate(OperationRequestParser.parse(request), advice);
+        return EvictResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    @Override
-    public void deletePool(DeletePoolRequest request, StreamObserver<DeletePoolResponse> observer) {
-        submit(
-                OperationRequestParser.parse(request),
-                RetryAdvice.CHECK_POOL_FIRST,
-                observer,
-                DeletePoolResponse.newBuilder());
+    private DeletePoolResponse deletePool(DeletePoolRequest request) {
+        Outlook outlook = operate(OperationRequestParser.parse(request), RetryAdvice.CHECK_POOL_FIRST);
+        return DeletePoolResponse.newBuilder().setOutlook(outlook).build();
     }
 
-    /** @param response has the field outlook */
-    @SuppressWarnings("unchecked") // A builder builds its own type.
-    private <R extends Message> void submit(
-            Validated<Command.Operate> request,
-            RetryAdvice advice,
-            StreamObserver<R> observer,
-            Message.Builder response) {
-        commands.submit(
-                request,
-                advice,
-                Responder.to(observer, executors),
-                CommandResult.OperationAccepted.class,
-                (logIndex, accepted) -> (R) response.setField(
-                                response.getDescriptorForType().findFieldByName("outlook"), outlook(logIndex, accepted))
-                        .build());
-    }
-
-    private static Outlook outlook(long logIndex, CommandResult.OperationAccepted operationAccepted) {
+    private Outlook operate(Command.Operate command, RetryAdvice advice) {
+        var result = commands.execute(command, advice, CommandResult.OperationAccepted.class);
+        CommandResult.OperationAccepted accepted = result.value();
         Outlook.Builder outlook = Outlook.newBuilder()
-                .setPrimary(operationAccepted.primary().map(InstanceId::value).orElse(""))
-                .setSuccessor(
-                        operationAccepted.successor().map(InstanceId::value).orElse(""))
-                .setLogIndex(logIndex);
-        operationAccepted.withinMillis().ifPresent(millis -> outlook.setWithinMs(Math.max(0, millis)));
+                .setPrimary(accepted.primary().map(InstanceId::value).orElse(""))
+                .setSuccessor(accepted.successor().map(InstanceId::value).orElse(""))
+                .setLogIndex(result.logIndex());
+        accepted.withinMillis().ifPresent(millis -> outlook.setWithinMs(Math.max(0, millis)));
         return outlook.build();
     }
 }

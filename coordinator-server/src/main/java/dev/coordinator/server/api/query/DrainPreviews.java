@@ -3,15 +3,12 @@ package dev.coordinator.server.api.query;
 import dev.coordinator.common.move.DrainPlan;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.SiteName;
-import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
-import dev.coordinator.server.api.call.Caller;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
-import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.api.query.PoolScanner.PoolVisitor;
 import dev.coordinator.server.config.RequiredPools;
@@ -23,14 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Answers {@code PreviewDrain}: checks the request, and shows the pools of this node to a {@link DrainPlan}. */
-final class DrainPreviews {
-
-    private final QueryExecutor queries;
-    private final PoolScanner scanner;
-    private final RequiredPools required;
-    private final Time time;
-
-    private record PoolWithInstances(PoolView view, List<InstanceView> instances) {}
+record DrainPreviews(QueryExecutor queries, PoolScanner scanner, RequiredPools required, Time time) {
 
     private record InstanceVisitor(BiConsumer<PoolView, List<InstanceView>> action) implements PoolVisitor {
 
@@ -45,14 +35,7 @@ final class DrainPreviews {
         }
     }
 
-    DrainPreviews(QueryExecutor queries, PoolScanner scanner, RequiredPools required, Time time) {
-        this.queries = queries;
-        this.scanner = scanner;
-        this.required = required;
-        this.time = time;
-    }
-
-    void preview(PreviewDrainRequest request, Responder<PreviewDrainResponse> responder) {
+    PreviewDrainResponse preview(PreviewDrainRequest request) {
         FieldViolations violations = new FieldViolations();
         if (request.getToSite().isEmpty()) {
             violations.requireText("label", request.getLabel(), LabelFilter.MAX_CHARACTERS);
@@ -71,14 +54,19 @@ final class DrainPreviews {
                 "drained_labels",
                 "at most " + DrainPlan.MAX_DRAINED_LABELS + " lines",
                 drainedLabels);
-        violations.validated(() -> new DrainPlan(request, DurationText::rough)).ifValid(responder, plan -> {
-            Predicate<InstanceView> isConcerned = concernedBy(request);
-            if (request.getPool().isEmpty()) {
-                planAll(isConcerned, plan, responder);
-            } else {
-                planOne(new PoolName(request.getPool()), isConcerned, plan, responder);
-            }
-        });
+        violations.throwIfAny();
+
+        DrainPlan plan = new DrainPlan(request, DurationText::rough);
+        Predicate<InstanceView> isConcerned = concernedBy(request);
+        InstanceVisitor planner = new InstanceVisitor((pool, instances) -> add(pool, instances, isConcerned, plan));
+        if (!request.getPool().isEmpty()) {
+            return planOne(new PoolName(request.getPool()), planner, plan);
+        }
+        // Needs two passes, because the step of each pool depends on the cordons and primaries of all others.
+        queries.catchUp(ReadConsistency.LINEARIZABLE);
+        scanner.scanAndWait(new InstanceVisitor((pool, instances) -> survey(pool, instances, plan)), queries);
+        scanner.scanAndWait(planner, queries);
+        return plan.response();
     }
 
     private static Predicate<InstanceView> concernedBy(PreviewDrainRequest request) {
@@ -89,40 +77,13 @@ final class DrainPreviews {
         return each -> label.matches(each) || label.hasDrained(each);
     }
 
-    /** Needs two passes, because the step of each pool depends on the cordons and primaries of all others. */
-    private void planAll(
-            Predicate<InstanceView> isConcerned, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
-        Caller caller = Caller.current();
-        Runnable secondPass = () -> scan(
-                caller,
-                (pool, instances) -> add(pool, instances, isConcerned, plan),
-                () -> responder.buildAndSend(plan::response),
-                responder);
-        queries.run(
-                ReadConsistency.LINEARIZABLE,
-                LeaseStateMachine::pools,
-                responder,
-                (logIndex, pools) ->
-                        scan(caller, (pool, instances) -> survey(pool, instances, plan), secondPass, responder));
-    }
-
-    private void scan(
-            Caller caller, BiConsumer<PoolView, List<InstanceView>> action, Runnable done, Responder<?> responder) {
-        scanner.scan(caller, new InstanceVisitor(action), done, failure -> responder.fail(queries.toError(failure)));
-    }
-
-    private void planOne(
-            PoolName name,
-            Predicate<InstanceView> isConcerned,
-            DrainPlan plan,
-            Responder<PreviewDrainResponse> responder) {
-        queries.read(
+    private PreviewDrainResponse planOne(PoolName name, PoolVisitor planner, DrainPlan plan) {
+        return queries.readAndConvert(
                 ReadConsistency.LINEARIZABLE,
                 machine -> machine.view(name)
-                        .map(view -> new PoolWithInstances(view, PoolScanner.instances(machine, name))),
-                responder,
-                (logIndex, found) -> {
-                    found.ifPresent(pool -> add(pool.view(), pool.instances(), isConcerned, plan));
+                        .map(view -> new PoolScanner.ScannedPool(view, PoolScanner.instances(machine, name))),
+                (_, found) -> {
+                    found.ifPresent(pool -> planner.visit(pool.view(), pool.instances()));
                     return plan.response();
                 });
     }

@@ -13,12 +13,11 @@ import dev.coordinator.lease.Precondition;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.call.ApiErrors;
-import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.Caller;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
-import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.cluster.NodeReporter;
 import dev.coordinator.server.api.message.PoolProtoMapper;
@@ -39,21 +38,19 @@ import dev.coordinator.v1.ListHostsResponse;
 import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
-import dev.coordinator.v1.PreviewDrainRequest;
-import dev.coordinator.v1.PreviewDrainResponse;
 import dev.coordinator.v1.PreviewOperationRequest;
 import dev.coordinator.v1.PreviewOperationResponse;
 import dev.coordinator.v1.PreviewedOperation;
 import dev.coordinator.v1.SearchPoolsRequest;
 import dev.coordinator.v1.SearchPoolsResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** gRPC service for the summaries and previews that the web console shows. */
-public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase {
+public final class OverviewEndpoint {
 
     private static final int TERMS_OF_A_ROW = 16;
     private static final int MAX_CHANGES = 50;
@@ -65,7 +62,6 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
     private final ChangePublisher changes;
     private final NodeReporter reporter;
     private final Supplier<LinkMatrix> links;
-    private final CallExecutors executors;
     private final RequiredPools required;
     private final Time time;
 
@@ -75,7 +71,6 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
             ChangePublisher changes,
             NodeReporter reporter,
             Supplier<LinkMatrix> links,
-            CallExecutors executors,
             RequiredPools required,
             Time time) {
         this.time = time;
@@ -86,8 +81,19 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
         this.changes = changes;
         this.reporter = reporter;
         this.links = links;
-        this.executors = executors;
         this.required = required;
+    }
+
+    public ServerServiceDefinition bind(BlockingCalls calls) {
+        return ServerServiceDefinition.builder(OverviewServiceGrpc.getServiceDescriptor())
+                .addMethod(OverviewServiceGrpc.getSearchPoolsMethod(), calls.blocking(this::searchPools))
+                .addMethod(OverviewServiceGrpc.getGetTimelineMethod(), calls.blocking(this::getTimeline))
+                .addMethod(OverviewServiceGrpc.getPreviewOperationMethod(), calls.blocking(this::previewOperation))
+                .addMethod(OverviewServiceGrpc.getListHostsMethod(), calls.blocking(this::listHosts))
+                .addMethod(OverviewServiceGrpc.getListSitesMethod(), calls.blocking(this::listSites))
+                .addMethod(OverviewServiceGrpc.getGetActivityMethod(), calls.blocking(this::getActivity))
+                .addMethod(OverviewServiceGrpc.getPreviewDrainMethod(), calls.blocking(drains::preview))
+                .build();
     }
 
     private record PoolWithHistory(PoolView view, List<Change> history) {
@@ -99,67 +105,52 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
     }
 
     /** Passes the barrier that the consistency needs, then visits all pools. */
-    private void scan(ReadConsistency consistency, PoolVisitor visitor, Responder<?> responder, Runnable done) {
-        Caller caller = Caller.current();
-        queries.run(
-                consistency,
-                LeaseStateMachine::pools,
-                responder,
-                (logIndex, pools) ->
-                        scanner.scan(caller, visitor, done, failure -> responder.fail(queries.toError(failure))));
+    private void scan(ReadConsistency consistency, PoolVisitor visitor) {
+        queries.catchUp(consistency);
+        scanner.scanAndWait(visitor, queries);
     }
 
-    @Override
-    public void searchPools(SearchPoolsRequest request, StreamObserver<SearchPoolsResponse> observer) {
-        Responder<SearchPoolsResponse> responder = Responder.to(observer, executors);
+    private SearchPoolsResponse searchPools(SearchPoolsRequest request) {
         FieldViolations violations = new FieldViolations();
-        ReadConsistency consistency =
-                ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
-        PoolSearch.parse(request, required, time.millis(), violations)
-                .ifValid(responder, search -> scan(consistency, search, responder, () -> sendPage(search, responder)));
-    }
+        ReadConsistency consistency = ReadConsistency.parse(request.getConsistencyValue(), violations);
+        PoolSearch search = PoolSearch.parse(request, required, time.millis(), violations);
 
-    /** Reads the pools of the page again, because the pass may have taken a while. */
-    private void sendPage(PoolSearch search, Responder<SearchPoolsResponse> responder) {
-        queries.read(
+        scan(consistency, search);
+        // Reads the pools of the page again, because the pass may have taken a while.
+        return queries.readAndConvert(
                 ReadConsistency.STALE,
                 machine -> search.page().stream()
                         .flatMap(view -> PoolWithHistory.read(machine, view.name()).stream())
                         .toList(),
-                responder,
-                (logIndex, pools) -> {
-                    long now = time.millis();
-                    SearchPoolsResponse.Builder response = SearchPoolsResponse.newBuilder()
-                            .setNextPageToken(search.nextPageToken())
-                            .addAllCounts(search.counts())
-                            .setWallTimeMs(now);
-                    pools.forEach(pool -> response.addPools(FoundPool.newBuilder()
-                            .setPool(PoolProtoMapper.pool(pool.view(), required, now))
-                            .addAllInstances(search.labeledInstances(pool.view().name()))
-                            .addAllTerms(Terms.of(pool.view(), pool.history(), TERMS_OF_A_ROW, now))));
-                    return response.build();
-                });
+                (_, pools) -> page(search, pools));
     }
 
-    @Override
-    public void getTimeline(GetTimelineRequest request, StreamObserver<GetTimelineResponse> observer) {
-        Responder<GetTimelineResponse> responder = Responder.to(observer, executors);
+    private SearchPoolsResponse page(PoolSearch search, List<PoolWithHistory> pools) {
+        long now = time.millis();
+        SearchPoolsResponse.Builder response = SearchPoolsResponse.newBuilder()
+                .setNextPageToken(search.nextPageToken())
+                .addAllCounts(search.counts())
+                .setWallTimeMs(now);
+        pools.forEach(pool -> response.addPools(FoundPool.newBuilder()
+                .setPool(PoolProtoMapper.pool(pool.view(), required, now))
+                .addAllInstances(search.labeledInstances(pool.view().name()))
+                .addAllTerms(Terms.of(pool.view(), pool.history(), TERMS_OF_A_ROW, now))));
+        return response.build();
+    }
+
+    private GetTimelineResponse getTimeline(GetTimelineRequest request) {
         FieldViolations violations = new FieldViolations();
         violations.requirePool(request.getPool());
-        ReadConsistency consistency =
-                ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
+        ReadConsistency consistency = ReadConsistency.parse(request.getConsistencyValue(), violations);
+        violations.throwIfAny();
+
+        PoolName name = new PoolName(request.getPool());
         boolean mayReadCheckpoints =
                 Caller.current().isPermitted(RequiredPermission.ofPool(Permission.READ_CHECKPOINTS, request.getPool()));
-        violations
-                .validated(() -> new PoolName(request.getPool()))
-                .ifValid(
-                        responder,
-                        name -> queries.readPool(
-                                name,
-                                consistency,
-                                machine -> PoolWithHistory.read(machine, name),
-                                responder,
-                                (logIndex, pool) -> timeline(pool, mayReadCheckpoints)));
+        return queries.readAndConvert(
+                consistency,
+                machine -> PoolWithHistory.read(machine, name),
+                (_, pool) -> timeline(QueryExecutor.existing(name, pool), mayReadCheckpoints));
     }
 
     private GetTimelineResponse timeline(PoolWithHistory pool, boolean mayReadCheckpoints) {
@@ -171,9 +162,7 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
                 .build();
     }
 
-    @Override
-    public void previewOperation(PreviewOperationRequest request, StreamObserver<PreviewOperationResponse> observer) {
-        Responder<PreviewOperationResponse> responder = Responder.to(observer, executors);
+    private PreviewOperationResponse previewOperation(PreviewOperationRequest request) {
         FieldViolations violations = new FieldViolations();
         violations.requirePool(request.getPool());
         PreviewedOperation kind = request.getOperation();
@@ -187,22 +176,19 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
                 || kind == PreviewedOperation.PREVIEWED_OPERATION_UNCORDON) {
             violations.requireInstance(request.getInstanceId());
         }
-        violations
-                .validated(() ->
-                        new Command.Operate(new PoolName(request.getPool()), operation(request), new Requester("", "")))
-                .ifValid(
-                        responder,
-                        command -> queries.readPool(
-                                command.pool(),
-                                ReadConsistency.LINEARIZABLE,
-                                machine -> machine.snapshotOf(command.pool()),
-                                responder,
-                                (logIndex, pool) -> preview(command, pool)));
+        violations.throwIfAny();
+
+        PoolName name = new PoolName(request.getPool());
+        Command.Operate command = new Command.Operate(name, operation(request), new Requester("", ""));
+        return queries.readAndConvert(
+                ReadConsistency.LINEARIZABLE,
+                machine -> machine.snapshotOf(name),
+                (_, pool) -> preview(command, QueryExecutor.existing(name, pool)));
     }
 
     private static Operation operation(PreviewOperationRequest request) {
-        Optional<InstanceId> instance =
-                Optional.of(request.getInstanceId()).filter(id -> !id.isEmpty()).map(InstanceId::of);
+        String id = request.getInstanceId();
+        Optional<InstanceId> instance = id.isEmpty() ? Optional.empty() : Optional.of(InstanceId.of(id));
         return switch (request.getOperation()) {
             case PREVIEWED_OPERATION_SWITCH_OVER -> new Operation.Switchover(instance);
             case PREVIEWED_OPERATION_FAIL_OVER -> new Operation.Failover(instance, false);
@@ -219,79 +205,64 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
         LeaseStateMachine copy = LeaseStateMachine.from(pool);
         PoolView before = copy.view(command.pool()).orElseThrow();
         Precondition met = copy.preconditionMetBy(command).orElseThrow();
-        CommandResult result = copy.apply(
-                        new EntryTimestamp(pool.time(), time.millis()), List.of(command), change -> {})
-                .get(0);
+        EntryTimestamp now = new EntryTimestamp(pool.time(), time.millis());
+        CommandResult result = copy.apply(now, List.of(command), _ -> {}).getFirst();
         PreviewOperationResponse.Builder response = PreviewOperationResponse.newBuilder()
                 .setEpoch(met.epoch())
                 .setSuccessor(met.successor().orElseThrow());
-        if (result instanceof CommandResult.OperationAccepted accepted) {
-            return response.addAllText(PreviewText.of(command.operation(), before, copy, accepted))
-                    .build();
+        switch (result) {
+            case CommandResult.OperationAccepted accepted ->
+                response.addAllText(PreviewText.of(command.operation(), before, copy, accepted));
+            case CommandResult.Rejected rejected ->
+                response.setRejected(true)
+                        .addText("The cluster would reject it: "
+                                + ApiErrors.rejected(rejected).getMessage());
+            case CommandResult.CheckInResult _,
+                    CommandResult.Left _,
+                    CommandResult.BarrierPassed _,
+                    CommandResult.SettingsApplied _,
+                    CommandResult.CheckpointsUpdated _ ->
+                throw new IllegalStateException("not the result of an operation: " + result);
         }
-        String why = ApiErrors.rejected((CommandResult.Rejected) result).getMessage();
-        return response.setRejected(true)
-                .addText("The cluster would reject it: " + why)
-                .build();
+        return response.build();
     }
 
-    @Override
-    public void listHosts(ListHostsRequest request, StreamObserver<ListHostsResponse> observer) {
-        Responder<ListHostsResponse> responder = Responder.to(observer, executors);
+    private ListHostsResponse listHosts(ListHostsRequest request) {
         FieldViolations violations = new FieldViolations();
         violations.requireText("label", request.getLabel(), LabelFilter.MAX_CHARACTERS);
         violations.requireText("query", request.getQuery(), PoolSearch.MAX_QUERY);
-        ReadConsistency consistency =
-                ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
-        violations
-                .validated(() -> new HostCensus(request))
-                .ifValid(
-                        responder,
-                        census -> scan(consistency, census, responder, () -> responder.buildAndSend(census::response)));
+        ReadConsistency consistency = ReadConsistency.parse(request.getConsistencyValue(), violations);
+        violations.throwIfAny();
+
+        HostCensus census = new HostCensus(request);
+        scan(consistency, census);
+        return census.response();
     }
 
-    @Override
-    public void listSites(ListSitesRequest request, StreamObserver<ListSitesResponse> observer) {
-        Responder<ListSitesResponse> responder = Responder.to(observer, executors);
+    private ListSitesResponse listSites(ListSitesRequest request) {
         FieldViolations violations = new FieldViolations();
-        ReadConsistency consistency =
-                ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
-        violations
-                .validated(() -> new SiteCensus(links.get()))
-                .ifValid(
-                        responder,
-                        census -> scan(
-                                consistency,
-                                census,
-                                responder,
-                                () -> responder.buildAndSend(() ->
-                                        census.response(state.status().get().leader()))));
+        ReadConsistency consistency = ReadConsistency.parse(request.getConsistencyValue(), violations);
+        violations.throwIfAny();
+
+        SiteCensus census = new SiteCensus(links.get());
+        scan(consistency, census);
+        return census.response(state.status().get().leader());
     }
 
-    @Override
-    public void previewDrain(PreviewDrainRequest request, StreamObserver<PreviewDrainResponse> observer) {
-        drains.preview(request, Responder.to(observer, executors));
-    }
-
-    @Override
-    public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> observer) {
+    private GetActivityResponse getActivity(GetActivityRequest request) {
         Caller caller = Caller.current();
         // Before the changes are read, so that a watch from here misses none.
         long applied = state.status().get().appliedIndex();
-        Responder.to(observer, executors)
-                .send(() -> GetActivityResponse.newBuilder()
-                        .setCursor(
-                                applied == 0
-                                        ? ""
-                                        : changes.hub().cursorAfter(applied).text())
-                        .addAllPeriods(changes.activity().periods())
-                        .addAllChanges(changes.activity().changes().stream()
-                                .filter(each ->
-                                        caller.mayRead(each.change().pool().value()))
-                                .limit(MAX_CHANGES)
-                                .map(each -> PoolProtoMapper.change(each.logIndex(), each.change()))
-                                .toList())
-                        .addAllReports(reporter.reports())
-                        .build());
+        return GetActivityResponse.newBuilder()
+                .setCursor(
+                        applied == 0 ? "" : changes.hub().cursorAfter(applied).text())
+                .addAllPeriods(changes.activity().periods())
+                .addAllChanges(changes.activity().changes().stream()
+                        .filter(each -> caller.mayRead(each.change().pool().value()))
+                        .limit(MAX_CHANGES)
+                        .map(each -> PoolProtoMapper.change(each.logIndex(), each.change()))
+                        .toList())
+                .addAllReports(reporter.reports())
+                .build();
     }
 }

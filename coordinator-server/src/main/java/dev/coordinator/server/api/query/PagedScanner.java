@@ -2,13 +2,17 @@ package dev.coordinator.server.api.query;
 
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.server.api.call.ApiException;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.Caller;
+import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +66,17 @@ public abstract class PagedScanner<V, P> {
     }
 
     private record Request<V>(Caller caller, V visitor, Runnable done, Consumer<CommandFailure> failed) {}
+
+    /** As {@link #scan}, for the current caller. Returns after the pass, or throws the error of its failure. */
+    public final void scanAndWait(V visitor, QueryExecutor queries) {
+        CompletableFuture<V> visited = new CompletableFuture<>();
+        scan(
+                Caller.current(),
+                visitor,
+                () -> visited.complete(visitor),
+                failure -> visited.completeExceptionally(new ApiException(queries.toError(failure))));
+        BlockingCalls.await(visited);
+    }
 
     /** Shows the visitor every pool that the caller may read, in order of name. Then calls one of the callbacks. */
     public final void scan(Caller caller, V visitor, Runnable done, Consumer<CommandFailure> failed) {
@@ -143,7 +158,7 @@ public abstract class PagedScanner<V, P> {
         }
 
         private void end(Consumer<Request<V>> respond) {
-            var unused = time.schedule(time.since(beganNanos).dividedBy(2), PagedScanner.this::startPass);
+            var _ = time.schedule(time.since(beganNanos).dividedBy(2), PagedScanner.this::startPass);
             requests.forEach(respond);
         }
     }

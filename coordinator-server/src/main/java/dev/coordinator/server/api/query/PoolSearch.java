@@ -5,7 +5,6 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.server.api.call.FieldViolations;
-import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.api.query.ResultPage.PageRequest;
 import dev.coordinator.server.api.text.PoolFindings;
@@ -83,7 +82,7 @@ public final class PoolSearch implements PoolScanner.PoolVisitor {
         this.page = new TreeMap<>(order);
     }
 
-    static Validated<PoolSearch> parse(
+    static PoolSearch parse(
             SearchPoolsRequest request, RequiredPools required, long wallMillis, FieldViolations violations) {
         violations.requireText("query", request.getQuery(), MAX_QUERY);
         violations.requireText("label", request.getLabel(), LabelFilter.MAX_CHARACTERS);
@@ -97,11 +96,9 @@ public final class PoolSearch implements PoolScanner.PoolVisitor {
         int size = request.getPageSize();
         violations.require(
                 size >= 0 && size <= MAX_PAGE, "page_size", "1 to " + MAX_PAGE + ", or 0 for " + DEFAULT_PAGE, size);
-        Optional<SortKey> after = PageRequest.parse(0, request.getPageToken(), SortKey::parse, violations)
-                        instanceof Validated.Valid<PageRequest<SortKey>> valid
-                ? valid.value().after()
-                : Optional.empty();
-        return violations.validated(() -> new PoolSearch(request, after, required, wallMillis));
+        PageRequest<SortKey> page = PageRequest.parse(0, request.getPageToken(), SortKey::parse, violations);
+        violations.throwIfAny();
+        return new PoolSearch(request, page.after(), required, wallMillis);
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.coordinator.server.api.query;
 
 import com.google.protobuf.MessageLite;
 import dev.coordinator.server.api.call.FieldViolations;
-import dev.coordinator.server.api.call.FieldViolations.Validated;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -55,7 +54,7 @@ public record ResultPage<M extends MessageLite>(List<M> messages, String nextTok
         private static final int MAX_SIZE = 1000;
         private static final int DEFAULT_SIZE = 100;
 
-        public static <K> Validated<PageRequest<K>> parse(
+        public static <K> PageRequest<K> parse(
                 int size, String token, Function<String, K> key, FieldViolations violations) {
             violations.require(
                     size >= 0 && size <= MAX_SIZE,
@@ -68,8 +67,7 @@ public record ResultPage<M extends MessageLite>(List<M> messages, String nextTok
             } catch (IllegalArgumentException e) {
                 violations.add("page_token", "the token from the previous page", token);
             }
-            PageRequest<K> page = new PageRequest<>(after, size == 0 ? DEFAULT_SIZE : size);
-            return violations.validated(() -> page);
+            return new PageRequest<>(after, size == 0 ? DEFAULT_SIZE : size);
         }
 
         /** Returns the token for the page after {@code last}. */

@@ -30,6 +30,7 @@ import dev.coordinator.v1.Synced;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -54,7 +55,15 @@ public final class WatchManager {
         this.queries = queries;
     }
 
-    void open(WatchParameters target, ServerCallStreamObserver<WatchResponse> observer) {
+    void open(WatchRequest request, StreamObserver<WatchResponse> observer) {
+        switch (WatchParameters.parse(request)) {
+            case Validated.Valid(WatchParameters target) ->
+                subscribe(target, (ServerCallStreamObserver<WatchResponse>) observer);
+            case Validated.Invalid(Status error) -> observer.onError(ApiErrors.toException(error));
+        }
+    }
+
+    private void subscribe(WatchParameters target, ServerCallStreamObserver<WatchResponse> observer) {
         Caller caller = Caller.current();
         String sender = caller.quotaKey().name();
         boolean hasPlace = quota.tryAcquire(sender);
@@ -214,7 +223,7 @@ public final class WatchManager {
         @Override
         public void read(Optional<PoolName> after, int max, PageReader reader) {
             ReadConsistency consistency = after.isEmpty() ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE;
-            queries.read(consistency, query(after, max), new StateReader.ReadCallback<>() {
+            consistency.read(queries.reader(), query(after, max), new StateReader.ReadCallback<>() {
                 @Override
                 public void succeeded(long logIndex, List<PoolView> pools) {
                     reader.page(logIndex, pools);

@@ -1,8 +1,8 @@
 package dev.coordinator.server.api.setup;
 
 import dev.coordinator.server.api.call.ApiErrors;
-import dev.coordinator.server.api.call.CallExecutors;
-import dev.coordinator.server.api.call.Responder;
+import dev.coordinator.server.api.call.ApiException;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
@@ -14,23 +14,21 @@ import dev.coordinator.v1.PushRevisionRequest;
 import dev.coordinator.v1.PushRevisionResponse;
 import dev.coordinator.v1.PushTarget;
 import dev.coordinator.v1.SetupServiceGrpc;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** gRPC service by which {@code coordctl setup --push} gives this node a revision. Works without a quorum. */
-public final class SetupEndpoint extends SetupServiceGrpc.SetupServiceImplBase {
+public final class SetupEndpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(SetupEndpoint.class);
 
     private final Optional<RevisionTarget> target;
-    private final CallExecutors executors;
     private final Semaphore oneAtATime = new Semaphore(1);
 
     /** The installer, the one thread that may use it, and the node's place in its cluster. */
@@ -67,47 +65,40 @@ public final class SetupEndpoint extends SetupServiceGrpc.SetupServiceImplBase {
     }
 
     /** The target is empty for a server that has no files. */
-    public SetupEndpoint(Optional<RevisionTarget> target, CallExecutors executors) {
+    public SetupEndpoint(Optional<RevisionTarget> target) {
         this.target = target;
-        this.executors = executors;
     }
 
-    @Override
-    public void pushRevision(PushRevisionRequest request, StreamObserver<PushRevisionResponse> observer) {
-        Responder<PushRevisionResponse> responder = Responder.to(observer, executors);
+    public ServerServiceDefinition bind(BlockingCalls calls) {
+        return ServerServiceDefinition.builder(SetupServiceGrpc.getServiceDescriptor())
+                .addMethod(SetupServiceGrpc.getPushRevisionMethod(), calls.blocking(this::pushRevision))
+                .build();
+    }
+
+    private PushRevisionResponse pushRevision(PushRevisionRequest request) {
         if (target.isEmpty()) {
-            responder.fail(ApiErrors.filesNotManaged("this server has no files that a revision could replace"));
-            return;
+            throw new ApiException(ApiErrors.filesNotManaged("this server has no files that a revision could replace"));
         }
         if (!oneAtATime.tryAcquire()) {
-            responder.fail(ApiErrors.limitReached("revisions", "revision at a time", 1));
-            return;
+            throw new ApiException(ApiErrors.limitReached("revisions", "revision at a time", 1));
         }
         try {
-            target.get().files().execute(() -> {
-                Runnable response = install(target.get(), request, responder);
-                oneAtATime.release();
-                response.run();
-            });
-        } catch (RejectedExecutionException stopping) {
+            return BlockingCalls.runOn(target.get().files(), () -> install(target.get(), request));
+        } finally {
             oneAtATime.release();
-            responder.fail(ApiErrors.nodeStopping());
         }
     }
 
-    /** Returns what sends the response, so that the caller's next request finds the node free. */
-    private static Runnable install(
-            RevisionTarget target, PushRevisionRequest request, Responder<PushRevisionResponse> responder) {
+    private static PushRevisionResponse install(RevisionTarget target, PushRevisionRequest request) {
         try {
-            PushRevisionResponse response = target.install(request);
-            return () -> responder.send(() -> response);
+            return target.install(request);
         } catch (RevisionRefusedException refused) {
             String why = String.valueOf(refused.getMessage());
-            return () -> responder.fail(
+            throw new ApiException(
                     refused.isAboutTheNode() ? ApiErrors.filesNotManaged(why) : ApiErrors.revisionRefused(why));
         } catch (IOException | RuntimeException failed) {
             LOG.error("event=revision-not-written why=\"{}\"", failed.toString());
-            return () -> responder.fail(ApiErrors.internalError());
+            throw new ApiException(ApiErrors.internalError());
         }
     }
 }

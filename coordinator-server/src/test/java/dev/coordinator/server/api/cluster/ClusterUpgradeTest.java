@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.AccessControlledNode;
@@ -16,11 +17,13 @@ import dev.coordinator.server.api.ImmediateLog;
 import dev.coordinator.server.api.TestNodes;
 import dev.coordinator.server.api.TestSigning;
 import dev.coordinator.server.api.access.Audit;
+import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.CallExecutors;
 import dev.coordinator.server.api.call.CommandDispatcher;
 import dev.coordinator.server.api.call.CommandDispatcher.RequestRateLimiter;
 import dev.coordinator.server.api.call.CommandScreen;
 import dev.coordinator.server.api.call.DefaultLease;
+import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.ReplicationErrors;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.cluster.NodeId;
@@ -84,17 +87,16 @@ final class ClusterUpgradeTest {
                 nodes.rosterHolder,
                 () -> known,
                 finalizer,
-                state,
+                log::status,
+                new QueryExecutor(log, replicationErrors, log.time),
                 new CommandDispatcher(
                         new CommandScreen(state, DefaultLease.NONE, outcome -> {}),
                         replicationErrors,
                         new RequestRateLimiter(0, limitKind -> {}, new ManualTime()),
-                        limitKind -> {}),
-                replicationErrors,
-                new CallExecutors(loops, loops));
+                        limitKind -> {}));
         server = Optional.of(InProcessServerBuilder.forName(name)
                 .directExecutor()
-                .addService(endpoint)
+                .addService(endpoint.bind(new BlockingCalls(new CallExecutors(loops, loops), LimitMeter.NONE)))
                 .build()
                 .start());
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
+import com.google.rpc.Status;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
@@ -14,6 +15,7 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.server.api.call.ApiException;
 import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.checkin.CheckInRequestParser;
 import dev.coordinator.server.fuzz.FuzzInputParts;
@@ -69,13 +71,13 @@ public final class RequestsTarget implements FuzzTarget {
 
     @FunctionalInterface
     private interface Reader {
-        Validated<? extends Command> read(byte[] bytes) throws InvalidProtocolBufferException;
+        Command read(byte[] bytes) throws InvalidProtocolBufferException;
     }
 
     private static final List<Reader> READERS = List.of(
-            bytes -> new CheckInRequestParser(true, LimitMeter.NONE).parse(CheckInRequest.parseFrom(bytes)),
-            bytes -> CheckInRequestParser.parse(Renewal.parseFrom(bytes)),
-            bytes -> CheckInRequestParser.parse(LeaveRequest.parseFrom(bytes)),
+            bytes -> valid(new CheckInRequestParser(true, LimitMeter.NONE).parse(CheckInRequest.parseFrom(bytes))),
+            bytes -> valid(CheckInRequestParser.parse(Renewal.parseFrom(bytes))),
+            bytes -> valid(CheckInRequestParser.parse(LeaveRequest.parseFrom(bytes))),
             bytes -> OperationRequestParser.parse(UpdatePoolSettingsRequest.parseFrom(bytes)),
             bytes -> OperationRequestParser.parse(SwitchOverRequest.parseFrom(bytes)),
             bytes -> OperationRequestParser.parse(ScheduleSwitchOverRequest.parseFrom(bytes)),
@@ -114,17 +116,21 @@ public final class RequestsTarget implements FuzzTarget {
 
     private static Optional<Command> command(FuzzInputParts.Piece piece) {
         try {
-            Validated<? extends Command> validated = READERS.get(piece.kind() % READERS.size())
-                    .read(piece.content().toByteArray());
-            if (validated instanceof Validated.Valid<? extends Command> valid) {
-                return Optional.of(valid.value());
-            }
-            Validated.Invalid<? extends Command> invalid = (Validated.Invalid<? extends Command>) validated;
+            return Optional.of(READERS.get(piece.kind() % READERS.size())
+                    .read(piece.content().toByteArray()));
+        } catch (ApiException invalid) {
             require(invalid.status().getSerializedSize() < 8_000, "an error is too long for the headers of a response");
         } catch (InvalidProtocolBufferException noMessage) {
             // Rejected before any service receives it.
         }
         return Optional.empty();
+    }
+
+    private static <C extends Command> C valid(Validated<C> request) {
+        return switch (request) {
+            case Validated.Valid(C command) -> command;
+            case Validated.Invalid(Status error) -> throw new ApiException(error);
+        };
     }
 
     private static void apply(Command command, EntryTimestamp entryTimestamp, LeaseStateMachine state) {

@@ -4,7 +4,6 @@ import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.api.call.FieldViolations;
-import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.query.ResultPage.PageRequest;
 import dev.coordinator.server.fuzz.FuzzTarget;
 import dev.coordinator.server.watch.WatchCursor;
@@ -30,10 +29,7 @@ public final class CursorsTarget implements FuzzTarget {
     }
 
     private static Optional<PoolName> after(String token) {
-        return PageRequest.parse(0, token, PoolName::new, new FieldViolations())
-                        instanceof Validated.Valid<PageRequest<PoolName>> valid
-                ? valid.value().after()
-                : Optional.empty();
+        return PageRequest.parse(0, token, PoolName::new, new FieldViolations()).after();
     }
 
     @Override
