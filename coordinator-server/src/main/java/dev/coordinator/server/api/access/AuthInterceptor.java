@@ -489,8 +489,11 @@ public final class AuthInterceptor {
 
         /** The printer escapes line ends within texts. */
         private static String onOneLine(Message message) {
-            Message shown = message instanceof UpdateCheckpointsRequest update ? withoutValues(update) : message;
-            shown = message instanceof PushRevisionRequest push ? withoutSecrets(push) : shown;
+            Message shown = switch (message) {
+                case UpdateCheckpointsRequest update -> withoutValues(update);
+                case PushRevisionRequest push -> withoutSecrets(push);
+                default -> message;
+            };
             String printed = TextFormat.printer().printToString(shown).strip();
             String whole = LINE_END.matcher(printed).replaceAll(" ");
             return whole.length() <= MAX_CHARACTERS_OF_REQUEST

@@ -117,13 +117,13 @@ public final class MessageParsing {
 
         @Override
         protected void messageReceived(Object message) {
-            if (message instanceof Unreadable unreadable) {
-                end(ApiErrors.malformed(unreadable.why()));
-            } else if (message instanceof TooLarge large) {
-                meter.reached(LimitKind.MESSAGE_BYTES);
-                end(ApiErrors.limitReached("message", "bytes in one message", maxBytes, large.size()));
-            } else {
-                super.messageReceived(message);
+            switch (message) {
+                case Unreadable(String why) -> end(ApiErrors.malformed(why));
+                case TooLarge(int size) -> {
+                    meter.reached(LimitKind.MESSAGE_BYTES);
+                    end(ApiErrors.limitReached("message", "bytes in one message", maxBytes, size));
+                }
+                default -> super.messageReceived(message);
             }
         }
     }

@@ -4,6 +4,7 @@ import com.google.rpc.Status;
 import dev.coordinator.common.net.FairQuota;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.Change;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
@@ -189,35 +190,26 @@ public final class WatchManager {
         }
 
         private boolean maySee(WatchMessage message) {
-            if (message instanceof WatchMessage.Changed changed) {
-                return caller.mayRead(changed.change().pool().value());
-            }
-            if (message instanceof WatchMessage.CurrentState present) {
-                return caller.mayRead(present.pool().name().value());
-            }
-            if (message instanceof WatchMessage.Synced || message instanceof WatchMessage.Resync) {
-                return true;
-            }
-            throw new IllegalStateException("unknown case: " + message);
+            return switch (message) {
+                case WatchMessage.Changed changed ->
+                    caller.mayRead(changed.change().pool().value());
+                case WatchMessage.CurrentState(PoolView pool) ->
+                    caller.mayRead(pool.name().value());
+                case WatchMessage.Synced _, WatchMessage.Resync _ -> true;
+            };
         }
 
         private WatchResponse response(WatchCursor cursor, WatchMessage message) {
             WatchResponse.Builder response = WatchResponse.newBuilder().setCursor(cursor.text());
-            if (message instanceof WatchMessage.Changed changed) {
-                return response.setChange(PoolProtoMapper.change(changed.logIndex(), changed.change()))
-                        .build();
+            switch (message) {
+                case WatchMessage.Changed(long logIndex, Change change) ->
+                    response.setChange(PoolProtoMapper.change(logIndex, change));
+                case WatchMessage.CurrentState(PoolView pool) ->
+                    response.setPool(PoolProtoMapper.pool(pool, required, time.millis()));
+                case WatchMessage.Synced _ -> response.setSynced(Synced.getDefaultInstance());
+                case WatchMessage.Resync _ -> response.setResync(Resync.getDefaultInstance());
             }
-            if (message instanceof WatchMessage.CurrentState present) {
-                return response.setPool(PoolProtoMapper.pool(present.pool(), required, time.millis()))
-                        .build();
-            }
-            if (message instanceof WatchMessage.Synced) {
-                return response.setSynced(Synced.getDefaultInstance()).build();
-            }
-            if (message instanceof WatchMessage.Resync) {
-                return response.setResync(Resync.getDefaultInstance()).build();
-            }
-            throw new IllegalStateException("unknown case: " + message);
+            return response.build();
         }
 
         @Override
@@ -237,13 +229,11 @@ public final class WatchManager {
         }
 
         private Function<LeaseStateMachine, List<PoolView>> query(Optional<PoolName> after, int max) {
-            if (filter instanceof WatchFilter.OnePool one) {
-                return machine -> machine.view(one.pool()).stream().toList();
-            }
-            if (filter instanceof WatchFilter.Prefix all) {
-                return machine -> machine.list(all.prefix(), after, max);
-            }
-            throw new IllegalStateException("unknown case: " + filter);
+            return switch (filter) {
+                case WatchFilter.OnePool(PoolName pool) ->
+                    machine -> machine.view(pool).stream().toList();
+                case WatchFilter.Prefix(String prefix) -> machine -> machine.list(prefix, after, max);
+            };
         }
 
         @Override

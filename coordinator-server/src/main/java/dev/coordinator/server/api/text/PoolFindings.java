@@ -128,47 +128,63 @@ public final class PoolFindings {
     }
 
     private void checkPrimary() {
-        LeaseState state = pool.leaseState();
         if (pool.idle()) {
             checkIdle();
-        } else if (state instanceof LeaseState.Vacant) {
-            checkVacancy();
-        } else if (state instanceof LeaseState.Designated designated) {
-            found.warn(
-                    PoolCheck.PRIMARY_AWAITED,
-                    "no primary: " + designated.instance() + " is chosen but has not checked in yet",
-                    "coordctl watch " + name);
-        } else if (pool.waitsOnlyForPreferredSite()) {
-            found.add(
-                    PoolCheck.BOOTSTRAPPING,
-                    Severity.SEVERITY_INFO,
-                    "no primary yet: it waits up to one check-in interval for an instance in the preferred site "
-                            + pool.preferredSite().orElseThrow(),
-                    "");
-        } else if (state instanceof LeaseState.Bootstrapping) {
-            found.add(
-                    PoolCheck.BOOTSTRAPPING,
-                    severityWithoutPrimary(),
-                    "no primary yet: " + pool.successors() + " of "
-                            + count(pool.settings().minCandidates(), "required candidate") + " present",
-                    "start the missing instances, or run: coordctl failover " + name);
-        } else if (state instanceof LeaseState.Quiet quiet && quiet.trigger().cause() == ChangeCause.FIRST) {
-            found.add(
-                    PoolCheck.GRANTS_NOTHING,
-                    severityWithoutPrimary(),
-                    "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
-                            + ", because the cluster is new, and a primary of a lost one may still be working",
-                    "wait. If no earlier primary can be running: coordctl failover " + name + " --unsafe-now");
-        } else if (pool.grantsNothingForMillis() > 0) {
-            boolean isUnwanted = state instanceof LeaseState.Deleted && pool.live() == 0 && !isRequired;
-            found.add(
-                    PoolCheck.GRANTS_NOTHING,
-                    isUnwanted ? Severity.SEVERITY_INFO : severityWithoutPrimary(),
-                    "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
-                            + " after a " + (state instanceof LeaseState.Deleted ? "deletion" : "recovery"),
-                    "");
+        } else {
+            checkLeaseState();
         }
         pool.primary().ifPresent(primary -> checkHolder(primary.instance()));
+    }
+
+    private void checkLeaseState() {
+        switch (pool.leaseState()) {
+            case LeaseState.Held _, LeaseState.Draining _ -> {}
+            case LeaseState.Vacant _ -> checkVacancy();
+            case LeaseState.Designated designated ->
+                found.warn(
+                        PoolCheck.PRIMARY_AWAITED,
+                        "no primary: " + designated.instance() + " is chosen but has not checked in yet",
+                        "coordctl watch " + name);
+            case LeaseState.Bootstrapping _
+            when pool.waitsOnlyForPreferredSite() ->
+                found.add(
+                        PoolCheck.BOOTSTRAPPING,
+                        Severity.SEVERITY_INFO,
+                        "no primary yet: it waits up to one check-in interval for an instance in the preferred site "
+                                + pool.preferredSite().orElseThrow(),
+                        "");
+            case LeaseState.Bootstrapping _ ->
+                found.add(
+                        PoolCheck.BOOTSTRAPPING,
+                        severityWithoutPrimary(),
+                        "no primary yet: " + pool.successors() + " of "
+                                + count(pool.settings().minCandidates(), "required candidate") + " present",
+                        "start the missing instances, or run: coordctl failover " + name);
+            case LeaseState.Quiet quiet
+            when quiet.trigger().cause() == ChangeCause.FIRST ->
+                found.add(
+                        PoolCheck.GRANTS_NOTHING,
+                        severityWithoutPrimary(),
+                        "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
+                                + ", because the cluster is new, and a primary of a lost one may still be working",
+                        "wait. If no earlier primary can be running: coordctl failover " + name + " --unsafe-now");
+            case LeaseState.Quiet _ -> checkWait("recovery", severityWithoutPrimary());
+            case LeaseState.Deleted _ ->
+                checkWait(
+                        "deletion",
+                        pool.live() == 0 && !isRequired ? Severity.SEVERITY_INFO : severityWithoutPrimary());
+        }
+    }
+
+    private void checkWait(String cause, Severity severity) {
+        if (pool.grantsNothingForMillis() > 0) {
+            String left = DurationText.atMost(pool.grantsNothingForMillis());
+            found.add(
+                    PoolCheck.GRANTS_NOTHING,
+                    severity,
+                    "no lease is granted for another " + left + " after a " + cause,
+                    "");
+        }
     }
 
     /** Of a state without a primary that may be intended. */

@@ -38,26 +38,32 @@ public final class PreviewText {
     public static List<String> of(
             Operation operation, PoolView before, LeaseStateMachine copy, OperationAccepted result) {
         PreviewText text = new PreviewText(before, copy, result);
-        if (operation instanceof Operation.Switchover) {
-            text.switchover();
-            text.warnOfSuccessor();
-        } else if (operation instanceof Operation.Failover) {
-            text.failover();
-            text.warnOfSuccessor();
-        } else if (operation instanceof Operation.CallOff) {
-            text.callOff();
-        } else if (operation instanceof Operation.Pause) {
-            text.pause();
-        } else if (operation instanceof Operation.Resume) {
-            text.say("Automatic failover of " + before.name() + " would be resumed.");
-            text.outcome();
-        } else if (operation instanceof Operation.Cordon cordon) {
-            text.cordon(cordon.instance());
-        } else if (operation instanceof Operation.Uncordon uncordon) {
-            text.say(uncordon.instance() + " could become primary again, unless it reports that it must not.");
-            text.outcome();
-        } else {
-            throw new IllegalStateException("no preview of " + operation);
+        switch (operation) {
+            case Operation.Switchover _ -> {
+                text.switchover();
+                text.warnOfSuccessor();
+            }
+            case Operation.Failover _ -> {
+                text.failover();
+                text.warnOfSuccessor();
+            }
+            case Operation.CallOff _ -> text.callOff();
+            case Operation.Pause _ -> text.pause();
+            case Operation.Resume _ -> {
+                text.say("Automatic failover of " + before.name() + " would be resumed.");
+                text.outcome();
+            }
+            case Operation.Cordon cordon -> text.cordon(cordon.instance());
+            case Operation.Uncordon(InstanceId instance) -> {
+                text.say(instance + " could become primary again, unless it reports that it must not.");
+                text.outcome();
+            }
+            case Operation.Schedule _,
+                    Operation.Unschedule _,
+                    Operation.Evict _,
+                    Operation.Delete _,
+                    Operation.HoldJobs _,
+                    Operation.StopRun _ -> throw new IllegalStateException("no preview of " + operation);
         }
         return text.sentences;
     }
@@ -158,15 +164,20 @@ public final class PreviewText {
     }
 
     private void outcome() {
-        if (after.leaseState() instanceof LeaseState.Designated designated) {
-            say(designated.instance() + " would be primary with its next check-in.");
-        } else if (after.leaseState() instanceof LeaseState.Draining) {
-            say("The running handover would continue.");
-        } else {
-            say(after.primary()
-                    .map(primary -> primary.instance() + " would stay primary.")
-                    .orElse("The pool would have no primary yet."));
-        }
+        say(
+                switch (after.leaseState()) {
+                    case LeaseState.Designated designated ->
+                        designated.instance() + " would be primary with its next check-in.";
+                    case LeaseState.Draining _ -> "The running handover would continue.";
+                    case LeaseState.Held _,
+                            LeaseState.Bootstrapping _,
+                            LeaseState.Vacant _,
+                            LeaseState.Quiet _,
+                            LeaseState.Deleted _ ->
+                        after.primary()
+                                .map(primary -> primary.instance() + " would stay primary.")
+                                .orElse("The pool would have no primary yet.");
+                });
     }
 
     private Optional<InstanceId> primary() {
