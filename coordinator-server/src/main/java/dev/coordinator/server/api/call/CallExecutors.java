@@ -36,13 +36,7 @@ public final class CallExecutors {
     }
 
     /** One event loop. */
-    public static final class CallExecutor {
-
-        private final EventExecutor loop;
-
-        private CallExecutor(EventExecutor loop) {
-            this.loop = loop;
-        }
+    public record CallExecutor(EventExecutor loop) {
 
         /**
          * Runs the task at once if the current thread is the event loop's, otherwise soon. Drops it after the server

@@ -17,18 +17,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Errors for requests that got no decision. They say when to retry, and which node leads. */
-public final class ReplicationErrors {
+public record ReplicationErrors(RosterHolder nodes, Supplier<LogStatus> log) {
 
     static final int NO_LEADER_MILLIS = 200;
     private static final int OVERLOADED_MILLIS = 100;
-
-    private final RosterHolder nodes;
-    private final Supplier<LogStatus> log;
-
-    public ReplicationErrors(RosterHolder nodes, Supplier<LogStatus> log) {
-        this.nodes = nodes;
-        this.log = log;
-    }
 
     /** How to repeat a request whose outcome is unknown. */
     public enum RetryAdvice {

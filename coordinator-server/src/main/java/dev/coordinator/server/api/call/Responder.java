@@ -11,17 +11,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the response of a unary call; drops it if the client has cancelled. Safe for use by any thread; never blocks.
  */
-public final class Responder<R> {
+public record Responder<R>(ServerCallStreamObserver<R> call, CallExecutors.CallExecutor executor) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
-
-    private final ServerCallStreamObserver<R> call;
-    private final CallExecutors.CallExecutor executor;
-
-    private Responder(ServerCallStreamObserver<R> call, CallExecutors.CallExecutor executor) {
-        this.call = call;
-        this.executor = executor;
-    }
 
     /** Must be called on the thread that starts the call. */
     public static <R> Responder<R> to(StreamObserver<R> observer, CallExecutors executors) {

@@ -68,15 +68,8 @@ public final class MessageParsing {
                 guarded, (call, headers) -> new ParsedCall<>(call, maxBytes, meter).start(headers, handler));
     }
 
-    private static final class CheckingMarshaller<Q> implements MethodDescriptor.Marshaller<Object> {
-
-        private final MethodDescriptor.Marshaller<Q> plain;
-        private final int maxBytes;
-
-        CheckingMarshaller(MethodDescriptor.Marshaller<Q> plain, int maxBytes) {
-            this.plain = plain;
-            this.maxBytes = maxBytes;
-        }
+    private record CheckingMarshaller<Q>(MethodDescriptor.Marshaller<Q> plain, int maxBytes)
+            implements MethodDescriptor.Marshaller<Object> {
 
         @Override
         public Object parse(InputStream bytes) {

@@ -14,8 +14,12 @@ import dev.coordinator.v1.WebhookEvent;
 import java.util.Locale;
 import java.util.Set;
 
-/** Builds the JSON of webhook events, in the same format as responses of the API. */
-public final class WebhookEventJson implements PayloadWriter {
+/**
+ * Builds the JSON of webhook events, in the same format as responses of the API.
+ *
+ * @param textOnly names of the webhooks that receive no field but {@code text}
+ */
+public record WebhookEventJson(String clusterId, Set<String> textOnly) implements PayloadWriter {
 
     private static final Escaper SLACK_ESCAPER = Escapers.builder()
             .addEscape('&', "&amp;")
@@ -23,13 +27,8 @@ public final class WebhookEventJson implements PayloadWriter {
             .addEscape('>', "&gt;")
             .build();
 
-    private final String clusterId;
-    private final Set<String> textOnly;
-
-    /** @param textOnly names of the webhooks that receive no field but {@code text} */
-    public WebhookEventJson(String clusterId, Set<String> textOnly) {
-        this.clusterId = clusterId;
-        this.textOnly = Set.copyOf(textOnly);
+    public WebhookEventJson {
+        textOnly = Set.copyOf(textOnly);
     }
 
     @Override

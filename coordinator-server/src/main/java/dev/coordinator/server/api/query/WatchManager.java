@@ -66,21 +66,8 @@ public final class WatchManager {
 
     private void subscribe(WatchParameters target, ServerCallStreamObserver<WatchResponse> observer) {
         Caller caller = Caller.current();
-        String sender = caller.quotaKey().name();
-        boolean hasPlace = quota.tryAcquire(sender);
-        WatchResponseStream stream = new WatchResponseStream(
-                queries,
-                required,
-                target.filter(),
-                caller,
-                observer,
-                meter,
-                () -> {
-                    if (hasPlace) {
-                        quota.release(sender);
-                    }
-                },
-                time);
+        boolean hasPlace = quota.tryAcquire(caller.quotaKey().name());
+        WatchResponseStream stream = new WatchResponseStream(target.filter(), caller, observer, hasPlace);
         stream.start();
         Optional<Watch> watch = hasPlace ? hub.subscribe(target.filter(), target.cursor(), stream) : Optional.empty();
         if (watch.isPresent()) {
@@ -95,43 +82,27 @@ public final class WatchManager {
      * Response stream of a watch. Only the hub's thread writes to it, any thread may end it, and nothing is written
      * after the end.
      */
-    static final class WatchResponseStream implements Watcher {
+    private final class WatchResponseStream implements Watcher {
 
-        private final QueryExecutor queries;
-        private final RequiredPools required;
         private final WatchFilter filter;
         private final Caller caller;
         private final ServerCallStreamObserver<WatchResponse> observer;
-        private final LimitMeter meter;
-        private final Runnable onClose;
-        private final Time time;
+        private final boolean hasPlace;
         private @Nullable Watch watch;
         private boolean ended;
 
         /**
-         * Must be called on the thread that starts the call.
+         * Creates a stream that has not started yet.
          *
          * @param caller receives only pools that it may read at the time of each message
-         * @param meter counts watches that are too slow
-         * @param whenOver run once, after the end
+         * @param hasPlace whether it holds a permit of the quota, which its end releases
          */
         WatchResponseStream(
-                QueryExecutor queries,
-                RequiredPools required,
-                WatchFilter filter,
-                Caller caller,
-                ServerCallStreamObserver<WatchResponse> observer,
-                LimitMeter meter,
-                Runnable whenOver,
-                Time time) {
-            this.time = time;
-            this.meter = meter;
-            this.onClose = whenOver;
-            this.queries = queries;
-            this.required = required;
+                WatchFilter filter, Caller caller, ServerCallStreamObserver<WatchResponse> observer, boolean hasPlace) {
             this.filter = filter;
             this.caller = caller;
             this.observer = observer;
+            this.hasPlace = hasPlace;
         }
 
         /** Must be called on the thread that starts the call. */
@@ -154,10 +125,10 @@ public final class WatchManager {
         }
 
         private synchronized void close() {
-            if (!ended) {
-                ended = true;
-                onClose.run();
+            if (!ended && hasPlace) {
+                quota.release(caller.quotaKey().name());
             }
+            ended = true;
             if (watch != null) {
                 watch.cancel();
             }

@@ -12,29 +12,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The findings of a pool about parts that keep failing, and about the primaries that have given way for them. */
-final class GiveWayFindings {
-
-    private final PoolView pool;
-    private final GiveWayView view;
-    private final List<JobStatus> jobs;
-    private final FindingList found;
-
-    GiveWayFindings(PoolView pool, List<JobStatus> jobs, FindingList found) {
-        this.jobs = jobs;
-        this.pool = pool;
-        this.view = pool.givingWay();
-        this.found = found;
-    }
+record GiveWayFindings(PoolView pool, List<JobStatus> jobs, FindingList found) {
 
     void check() {
+        GiveWayView view = pool.givingWay();
         if (!view.failingParts().isEmpty()) {
-            reportFailingParts(pool.primary().orElseThrow().instance());
+            reportFailingParts(view, pool.primary().orElseThrow().instance());
         } else if (view.recentMove().isPresent()) {
             reportMove(view.recentMove().get());
         }
     }
 
-    private void reportFailingParts(InstanceId primary) {
+    private void reportFailingParts(GiveWayView view, InstanceId primary) {
         String parts = view.failingParts().stream().map(BrokenPart::describe).collect(Collectors.joining("; "));
         String pauseJob = view.failingParts().stream()
                 .filter(part -> part.isJob()
@@ -44,12 +33,12 @@ final class GiveWayFindings {
                 .orElse("");
         found.problem(
                 PoolCheck.PART_FAILING,
-                "on " + primary + ", " + parts + "; " + outlook(),
+                "on " + primary + ", " + parts + "; " + outlook(view),
                 view.failingParts().size(),
                 "see the log of " + primary + ", and repair the cause" + pauseJob);
     }
 
-    private String outlook() {
+    private String outlook(GiveWayView view) {
         if (pool.leaseState() instanceof LeaseState.Draining) {
             return "it is asked to stop";
         }

@@ -18,23 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The findings of a pool that come from what its instances report about their hosts and their groups. */
-final class HostFindings {
+record HostFindings(PoolView pool, FindingList found) {
 
     /** As many as one host can report, so that a standing problem doesn't hide the text of the next. */
     private static final int MAX_HOST_TEXTS = 8;
 
     /** A group that needs longer to start may have a fault that older rules or an older host don't report. */
     private static final long USUAL_START_MILLIS = Duration.ofMinutes(2).toMillis();
-
-    private final PoolView pool;
-    private final String name;
-    private final FindingList found;
-
-    HostFindings(PoolView pool, FindingList found) {
-        this.pool = pool;
-        this.name = pool.name().value();
-        this.found = found;
-    }
 
     /** One finding for each kind of problem that instances report. */
     void checkHosts() {
@@ -64,7 +54,7 @@ final class HostFindings {
                 "not everything works ",
                 pool.successors() == 0
                         ? "repair it there, or on another host"
-                        : "repair it there, or move the work: coordctl switchover " + name);
+                        : "repair it there, or move the work: coordctl switchover " + pool.name());
         hostProblems(ProblemKind.RAN_ON_STANDBY)
                 .ifPresent(text -> found.warn(
                         PoolCheck.RAN_ON_STANDBY,
@@ -161,7 +151,7 @@ final class HostFindings {
                     .ifPresent(text -> found.problem(
                             PoolCheck.NO_INSTANCE_CAN_START,
                             "no instance can start the program; " + text,
-                            repair + "; if the program is no longer needed: coordctl pool delete " + name));
+                            repair + "; if the program is no longer needed: coordctl pool delete " + pool.name()));
         } else {
             hostProblem(ProblemKind.START_FAILED, PoolCheck.START_FAILED, "the program has failed to start ", repair);
         }
@@ -187,8 +177,8 @@ final class HostFindings {
             found.warn(
                     PoolCheck.TERM_FAILED,
                     (pool.settings().failback() ? "failback waits, because " : "") + "the last term has failed " + text,
-                    "repair the host; then restart coordctl there, or run: coordctl switchover " + name + " --to "
-                            + (hosts.size() == 1 ? hosts.get(0) : "INSTANCE"));
+                    "repair the host; then restart coordctl there, or run: coordctl switchover " + pool.name()
+                            + " --to " + (hosts.size() == 1 ? hosts.get(0) : "INSTANCE"));
         });
     }
 
