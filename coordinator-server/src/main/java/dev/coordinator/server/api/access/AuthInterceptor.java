@@ -42,6 +42,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -96,9 +97,7 @@ public final class AuthInterceptor {
         this.executors = executors;
     }
 
-    Optional<AccessControl> access() {
-        return access;
-    }
+    
 
     /** Protects a service of this project; each method requires a permission. */
     public ServerServiceDefinition guard(ServerServiceDefinition plain) {
@@ -360,7 +359,7 @@ public final class AuthInterceptor {
                 && !rejectedOperationLimiter.tryAcquire(caller.quotaKey().name())) {
             return;
         }
-        String why = Optional.ofNullable(outcome.getDescription()).orElse("");
+        String why = Objects.requireNonNullElse(outcome.getDescription(), "");
         audit.record(auditEntry(
                 Audit.AuditKind.OPERATION,
                 caller,
@@ -438,7 +437,7 @@ public final class AuthInterceptor {
             this.caller = caller;
             this.permissionOf = permissionOf;
             this.executor = executor;
-            this.methodName = String.valueOf(call.getMethodDescriptor().getBareMethodName());
+            this.methodName = methodName(call);
         }
 
         /** Ends the call if a change of the access rules took away its permission. May be called by any thread. */
@@ -468,9 +467,7 @@ public final class AuthInterceptor {
                 request = onOneLine((Message) message);
             }
             required = Optional.of(requested);
-            authInterceptor
-                    .checkRate(caller, requested)
-                    .ifPresentOrElse(this::end, () -> super.messageReceived(message));
+            authInterceptor.checkRate(caller, requested).ifPresentOrElse(this::end, () -> super.messageReceived(message));
         }
 
         /** The request may have waited long since it arrived, behind others, so its permission is checked again. */

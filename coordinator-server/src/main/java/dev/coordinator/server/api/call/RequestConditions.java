@@ -22,8 +22,7 @@ public final class RequestConditions {
     }
 
     private static <T> Optional<T> field(Message request, String name, Class<T> type) {
-        return Optional.ofNullable(request.getDescriptorForType().findFieldByName(name))
-                .filter(request::hasField)
-                .map(field -> type.cast(request.getField(field)));
-    }
+        var field = request.getDescriptorForType().findFieldByName(name);
+return field != null && request.hasField(field) ? Optional.of(type.cast(request.getField(field))) : Optional.empty();
+}
 }

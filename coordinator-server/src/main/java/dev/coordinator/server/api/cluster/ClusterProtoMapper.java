@@ -39,13 +39,6 @@ final class ClusterProtoMapper {
     private ClusterProtoMapper() {}
 
     /** Converts the nodes with everything that this node knows about them. */
-    static List<Node> toProto(ClusterContext nodes) {
-        return toProto(
-                nodes,
-                nodes.peerStatusTracker().links(),
-                nodes.peerStatusTracker().lagByNode());
-    }
-
     static List<Node> toProto(ClusterContext nodes, LinkMatrix links, Map<NodeId, Long> behind) {
         Optional<Set<NodeId>> reachable = nodes.self().reachableVoters();
         Optional<ChangeProgress> changeProgress =
@@ -70,8 +63,12 @@ final class ClusterProtoMapper {
                                 node.setWithinReach(node.getWithinReach()
                                         || last.lastError().isEmpty());
                             });
-                    Optional.ofNullable(behind.get(member.id())).ifPresent(node::setBehind);
-                    Optional.ofNullable(contradictions.get(member.id())).ifPresent(node::setContradicted);
+                    if (behind.containsKey(member.id())) {
+node.setBehind(behind.get(member.id()));
+}
+                    if (contradictions.containsKey(member.id())) {
+node.setContradicted(contradictions.get(member.id()));
+}
                     return node.build();
                 })
                 .toList();
@@ -82,19 +79,9 @@ final class ClusterProtoMapper {
         List<NodeId> nodes = links.nodes();
         for (NodeId from : nodes) {
             for (NodeId to : nodes) {
-                links.link(from, to)
-                        .ifPresent(link -> all.add(NodeLink.newBuilder()
-                                .setFrom(from.value())
-                                .setTo(to.value())
-                                .setUp(link.reachable())
-                                .setRoundTripUs(link.roundTrip()
-                                        .filter(last -> link.reachable())
-                                        .map(last -> Math.max(1, micros(last)))
-                                        .orElse(0L))
-                                .setBroken(links.isBroken(from, to))
-                                .setSilentMs(link.silent().toMillis())
-                                .build()));
-            }
+                links.link(from, to).ifPresent(link -> all.add(NodeLink.newBuilder().setFrom(from.value()).setTo(to.value()).setUp(link.reachable())
+.setRoundTripUs(link.reachable() ? link.roundTrip().map(last -> Math.max(1, micros(last))).orElse(0L) : 0).setBroken(links.isBroken(from, to)).setSilentMs(link.silent().toMillis()).build()));
+}
         }
         return all;
     }
@@ -105,9 +92,7 @@ final class ClusterProtoMapper {
                 .toList();
     }
 
-    static Node toProto(ClusterMember member) {
-        return node(member).build();
-    }
+    
 
     static dev.coordinator.v1.LogWrites toProto(WriteLatency writes) {
         return dev.coordinator.v1.LogWrites.newBuilder()
@@ -202,7 +187,7 @@ final class ClusterProtoMapper {
         NodeChange change = recorded.change();
         return dev.coordinator.v1.NodeChange.newBuilder()
                 .setKind(toProto(change.kind()))
-                .setNode(toProto(change.member()))
+                .setNode(node(change.member()))
                 .setRequestedBy(change.requester().name())
                 .setComment(change.requester().comment())
                 .setWallTimeMs(recorded.wallMillis())

@@ -123,7 +123,8 @@ final class AnnouncedJobs {
     }
 
     private static Optional<String> zoneDifference(Announcer one, String first, Announcer other, String second) {
-        return difference("time zones", one, first, other, second).filter(names -> !haveSameRules(first, second));
+        Optional<String> names = difference("time zones", one, first, other, second);
+return names.isPresent() && haveSameRules(first, second) ? Optional.empty() : names;
     }
 
     private static Optional<String> difference(String job, Announcer one, Announcer other) {

@@ -194,13 +194,13 @@ public record JobStatus(
             }
             // An interruption without output must not hide the error of the failure before it.
             Optional<JobEvent> last = latest(event -> event.outcome() != RunOutcome.MISSED);
-            last.filter(event -> event.outcome() == RunOutcome.INTERRUPTED
-                            && event.errorOutput().isEmpty())
-                    .flatMap(interruption -> latest(event -> event.outcome() == RunOutcome.FAILED))
-                    .filter(failure -> !failure.errorOutput().isEmpty())
-                    .or(() -> last)
-                    .ifPresent(event -> job.setLastIncident(JobMessages.incident(event)));
-            pool.jobs().reports().stream()
+            Optional<JobEvent> failure = latest(event -> event.outcome() == RunOutcome.FAILED);
+if (last.isPresent() && last.get().outcome() == RunOutcome.INTERRUPTED && last.get().errorOutput().isEmpty()
+&& failure.isPresent() && !failure.get().errorOutput().isEmpty()) {
+last = failure;
+}
+last.ifPresent(event -> job.setLastIncident(JobMessages.incident(event)));
+pool.jobs().reports().stream()
                     .filter(InstanceReport::holdsLease)
                     .flatMap(primary -> primary.report().job(name).stream())
                     .forEach(reported -> {

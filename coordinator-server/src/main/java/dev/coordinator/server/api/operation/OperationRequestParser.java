@@ -77,7 +77,7 @@ public final class OperationRequestParser {
                         optional(request.getTo()),
                         request.getUnsafeNow(),
                         optional(request.hasEpoch(), request.getEpoch())),
-                parser.precondition.filter(each -> request.hasSuccessor()));
+                request.hasSuccessor() ? parser.precondition : Optional.empty());
     }
 
     static Command.Operate parse(CallOffHandoverRequest request) {
@@ -111,12 +111,11 @@ public final class OperationRequestParser {
     static Command.Operate parse(EvictRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.violations.requireInstance(request.getInstanceId());
-        return parser.toCommand(() -> new Operation.Evict(
-                InstanceId.of(request.getInstanceId()),
-                Optional.of(new IncarnationId(request.getIncarnation())).filter(id -> !id.isBare())));
-    }
+        IncarnationId incarnation = new IncarnationId(request.getIncarnation());
+return parser.toCommand(() -> new Operation.Evict(InstanceId.of(request.getInstanceId()), incarnation.isBare() ? Optional.empty() : Optional.of(incarnation)));
+}
 
-    static Command.Operate parse(DeletePoolRequest request) {
+static Command.Operate parse(DeletePoolRequest request) {
         return new OperationRequestParser(request).toCommand(Operation.Delete::new);
     }
 
