@@ -335,7 +335,9 @@ public final class ApiServer {
         backups.close();
         try {
             long end = time.nanoTime() + grace.toNanos();
-            closeHttp(grace);
+            if (http.isPresent()) {
+                http.get().close(grace);
+            }
             grpc.close(Duration.ofNanos(Math.max(0, end - time.nanoTime())));
         } catch (InterruptedException e) {
             grpc.kill();
@@ -345,12 +347,6 @@ public final class ApiServer {
         handshakes.stop(KILL_MILLIS);
         loops.stop(KILL_MILLIS);
         httpLoops.stop(KILL_MILLIS);
-    }
-
-    private void closeHttp(Duration grace) throws InterruptedException {
-        if (http.isPresent()) {
-            http.get().close(grace);
-        }
     }
 
     /**

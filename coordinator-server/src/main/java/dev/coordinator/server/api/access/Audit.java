@@ -8,7 +8,7 @@ package dev.coordinator.server.api.access;
 public interface Audit {
 
     /** Discards all entries. */
-    Audit NONE = entry -> {};
+    Audit NONE = _ -> {};
 
     void record(AuditEntry entry);
 

@@ -97,8 +97,6 @@ public final class AuthInterceptor {
         this.executors = executors;
     }
 
-    
-
     /** Protects a service of this project; each method requires a permission. */
     public ServerServiceDefinition guard(ServerServiceDefinition plain) {
         plain.getMethods().stream()
@@ -467,7 +465,9 @@ public final class AuthInterceptor {
                 request = onOneLine((Message) message);
             }
             required = Optional.of(requested);
-            authInterceptor.checkRate(caller, requested).ifPresentOrElse(this::end, () -> super.messageReceived(message));
+            authInterceptor
+                    .checkRate(caller, requested)
+                    .ifPresentOrElse(this::end, () -> super.messageReceived(message));
         }
 
         /** The request may have waited long since it arrived, behind others, so its permission is checked again. */

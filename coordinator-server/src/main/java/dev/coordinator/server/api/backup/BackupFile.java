@@ -74,7 +74,7 @@ public final class BackupFile {
                 OutputStream buffered = new BufferedOutputStream(Channels.newOutputStream(channel))) {
             DataOutputStream out = new DataOutputStream(buffered);
             out.write(MAGIC);
-            BackupRecordWriter.write(backup, (record, pools) -> write(record, out));
+            BackupRecordWriter.write(backup, (record, _) -> write(record, out));
             out.flush();
             channel.force(true);
         }

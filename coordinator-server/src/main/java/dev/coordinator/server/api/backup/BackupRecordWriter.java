@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
+import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
 import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.v1.BackupEnd;
@@ -60,7 +61,7 @@ public final class BackupRecordWriter {
     private static long oldestChangeMillis(Backup backup) {
         return backup.snapshot().pools().stream()
                 .filter(pool -> !pool.history().isEmpty())
-                .mapToLong(pool -> pool.history().get(0).wallMillis())
+                .mapToLong(pool -> pool.history().getFirst().wallMillis())
                 .min()
                 .orElse(0);
     }
@@ -75,13 +76,13 @@ public final class BackupRecordWriter {
                 .setLogIndex(backupMetadata.logIndex())
                 .setTerm(backupMetadata.term())
                 .setClusterTimeMs(backup.snapshot().time().millis())
-                .setSavedTime(timestamp(backupMetadata.savedMillis()))
+                .setSavedTime(PoolProtoMapper.timestamp(backupMetadata.savedMillis()))
                 .setPools(backup.snapshot().pools().size())
                 .setInstances(backup.instances())
                 .setHighestEpoch(backup.snapshot().lastEpoch())
                 .setVersion(backupMetadata.version());
         if (backup.snapshot().newestWallMillis() > 0) {
-            header.setNewestTime(timestamp(backup.snapshot().newestWallMillis()));
+            header.setNewestTime(PoolProtoMapper.timestamp(backup.snapshot().newestWallMillis()));
         }
         return header.build();
     }
@@ -92,13 +93,6 @@ public final class BackupRecordWriter {
             case NODE -> BackupSource.BACKUP_SOURCE_NODE;
             case SURVIVOR -> BackupSource.BACKUP_SOURCE_SURVIVOR;
         };
-    }
-
-    private static Timestamp timestamp(long millis) {
-        return Timestamp.newBuilder()
-                .setSeconds(Math.floorDiv(millis, 1_000L))
-                .setNanos((int) Math.floorMod(millis, 1_000L) * 1_000_000)
-                .build();
     }
 
     static long millis(Timestamp timestamp) {

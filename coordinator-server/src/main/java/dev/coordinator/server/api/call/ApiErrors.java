@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Errors of the API: each has a canonical code, a message for people, and details for programs. */
 public final class ApiErrors {
@@ -36,12 +37,10 @@ public final class ApiErrors {
     }
 
     static Status badRequest(String reason, String message, List<BadRequest.FieldViolation> violations) {
-        String fields = String.join(
-                ",",
-                violations.stream()
-                        .map(BadRequest.FieldViolation::getField)
-                        .distinct()
-                        .toList());
+        String fields = violations.stream()
+                .map(BadRequest.FieldViolation::getField)
+                .distinct()
+                .collect(Collectors.joining(","));
         return error(Code.INVALID_ARGUMENT, message, reason, Map.of("fields", fields))
                 .addDetails(Any.pack(BadRequest.newBuilder()
                         .addAllFieldViolations(violations)
@@ -188,7 +187,7 @@ public final class ApiErrors {
         if (rejected.violations().isEmpty()) {
             return error(meaning.code(), meaning.message(), reason, Map.of()).build();
         }
-        Violation why = rejected.violations().get(0);
+        Violation why = rejected.violations().getFirst();
         String value = FieldViolations.truncated(why.value());
         return error(
                         meaning.code(),

@@ -195,7 +195,7 @@ public final class Caller {
                         .map(X509Certificate.class::cast)
                         .toList();
                 return new PresentedCertificate(
-                        SubjectAlternativeNames.list(chain.get(0)).stream()
+                        SubjectAlternativeNames.list(chain.getFirst()).stream()
                                 .filter(CallOrigin::isPlain)
                                 .toList(),
                         listener.endOfClientChain(chain).toEpochMilli());

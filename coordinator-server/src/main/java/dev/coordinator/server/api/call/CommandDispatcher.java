@@ -223,7 +223,7 @@ public record CommandDispatcher(
             meter.reached(LimitKind.REQUESTS);
             return Optional.of(ErrorStatuses.withRetryDelay(
                     ApiErrors.limitError("requests", "requests a second of one caller", perSecond, perSecond + 1L),
-                    (int) TimeUnit.NANOSECONDS.toMillis(waitNanos + TimeUnit.MILLISECONDS.toNanos(1) - 1)));
+                    (int) Math.ceilDiv(waitNanos, TimeUnit.MILLISECONDS.toNanos(1))));
         }
     }
 }

@@ -103,7 +103,7 @@ public final class FieldViolations {
 
     /** Returns the first violation and the number of the others, for people. */
     String summary() {
-        BadRequest.FieldViolation first = found.get(0);
+        BadRequest.FieldViolation first = found.getFirst();
         int more = found.size() - 1 + omitted;
         return first.getField() + ": " + first.getDescription() + (more == 0 ? "" : " (and " + more + " more)");
     }

@@ -23,6 +23,8 @@ public final class RequestConditions {
 
     private static <T> Optional<T> field(Message request, String name, Class<T> type) {
         var field = request.getDescriptorForType().findFieldByName(name);
-return field != null && request.hasField(field) ? Optional.of(type.cast(request.getField(field))) : Optional.empty();
-}
+        return field != null && request.hasField(field)
+                ? Optional.of(type.cast(request.getField(field)))
+                : Optional.empty();
+    }
 }

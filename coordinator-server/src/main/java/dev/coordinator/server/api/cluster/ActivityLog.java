@@ -50,7 +50,7 @@ public final class ActivityLog {
 
     /** Newest first. */
     public synchronized List<LoggedChange> changes() {
-        return Lists.reverse(List.copyOf(changes));
+        return List.copyOf(changes).reversed();
     }
 
     /** Merges the samples. A period keeps its samples from one call to the next, so that a chart doesn't jitter. */
@@ -61,7 +61,7 @@ public final class ActivityLog {
             all = List.copyOf(samples);
             first = sampleCount - all.size();
         }
-        int each = Math.max(1, (all.size() + MAX_PERIODS - 1) / MAX_PERIODS);
+        int each = Math.max(1, Math.ceilDiv(all.size(), MAX_PERIODS));
         int skipped = Math.min(all.size(), Math.floorMod(-first, each));
         return Lists.partition(all.subList(skipped, all.size()), each).stream()
                 .map(ActivityLog::merge)
@@ -70,7 +70,7 @@ public final class ActivityLog {
 
     private static ActivityPeriod merge(List<ActivityPeriod> parts) {
         return ActivityPeriod.newBuilder()
-                .setEndMs(parts.get(parts.size() - 1).getEndMs())
+                .setEndMs(parts.getLast().getEndMs())
                 .setLengthMs(
                         parts.stream().mapToInt(ActivityPeriod::getLengthMs).sum())
                 .setCheckIns(

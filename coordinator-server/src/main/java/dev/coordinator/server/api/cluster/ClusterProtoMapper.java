@@ -64,11 +64,11 @@ final class ClusterProtoMapper {
                                         || last.lastError().isEmpty());
                             });
                     if (behind.containsKey(member.id())) {
-node.setBehind(behind.get(member.id()));
-}
+                        node.setBehind(behind.get(member.id()));
+                    }
                     if (contradictions.containsKey(member.id())) {
-node.setContradicted(contradictions.get(member.id()));
-}
+                        node.setContradicted(contradictions.get(member.id()));
+                    }
                     return node.build();
                 })
                 .toList();
@@ -79,9 +79,21 @@ node.setContradicted(contradictions.get(member.id()));
         List<NodeId> nodes = links.nodes();
         for (NodeId from : nodes) {
             for (NodeId to : nodes) {
-                links.link(from, to).ifPresent(link -> all.add(NodeLink.newBuilder().setFrom(from.value()).setTo(to.value()).setUp(link.reachable())
-.setRoundTripUs(link.reachable() ? link.roundTrip().map(last -> Math.max(1, micros(last))).orElse(0L) : 0).setBroken(links.isBroken(from, to)).setSilentMs(link.silent().toMillis()).build()));
-}
+                links.link(from, to)
+                        .ifPresent(link -> all.add(NodeLink.newBuilder()
+                                .setFrom(from.value())
+                                .setTo(to.value())
+                                .setUp(link.reachable())
+                                .setRoundTripUs(
+                                        link.reachable()
+                                                ? link.roundTrip()
+                                                        .map(last -> Math.max(1, micros(last)))
+                                                        .orElse(0L)
+                                                : 0)
+                                .setBroken(links.isBroken(from, to))
+                                .setSilentMs(link.silent().toMillis())
+                                .build()));
+            }
         }
         return all;
     }
@@ -91,8 +103,6 @@ node.setContradicted(contradictions.get(member.id()));
                 .map(member -> node(member).build())
                 .toList();
     }
-
-    
 
     static dev.coordinator.v1.LogWrites toProto(WriteLatency writes) {
         return dev.coordinator.v1.LogWrites.newBuilder()
@@ -161,7 +171,7 @@ node.setContradicted(contradictions.get(member.id()));
                 .setNotBeforeMs(status.notBefore().toEpochMilli())
                 .setNotAfterMs(status.notAfter().toEpochMilli())
                 .setLoadedMs(status.loaded().toEpochMilli());
-        message.setWarnFromMs(Math.max(1, status.ends().get(0).warnFrom().toEpochMilli()));
+        message.setWarnFromMs(Math.max(1, status.ends().getFirst().warnFrom().toEpochMilli()));
         status.ends().stream()
                 .skip(1)
                 .sorted(Comparator.comparing(CertificateEnd::warnFrom))

@@ -21,9 +21,9 @@ public final class HealthRoutes {
         return List.of(
                 new LocalRoute(
                         "/livez",
-                        (accept, callback) -> callback.accept(
+                        (_, callback) -> callback.accept(
                                 page("live", nodeHealth.hasFailed() ? List.of(NodeHealth.FAILED) : List.of()))),
-                new LocalRoute("/readyz", (accept, callback) -> callback.accept(page("ready", nodeHealth.problems()))));
+                new LocalRoute("/readyz", (_, callback) -> callback.accept(page("ready", nodeHealth.problems()))));
     }
 
     private static LocalRoute.Page page(String key, List<String> problems) {

@@ -64,7 +64,7 @@ final class EventGrouper {
     /** Adds an event to the group with the same origin and about the same time. It may join two groups. */
     void add(HistoryEvent event) {
         events++;
-        NavigableMap<Long, EventTally> byTime = open.computeIfAbsent(Origin.of(event), first -> new TreeMap<>());
+        NavigableMap<Long, EventTally> byTime = open.computeIfAbsent(Origin.of(event), _ -> new TreeMap<>());
         long time = event.startMillis();
         EventTally group = new EventTally(event);
         groups++;

@@ -109,10 +109,9 @@ final class EventSearch {
     private void addWithSeries(List<HistoryEvent> events) {
         Map<String, List<HistoryEvent>> similar = new TreeMap<>();
         for (HistoryEvent event : events) {
-            List<HistoryEvent> series = similar.computeIfAbsent(seriesOf(event), first -> new ArrayList<>());
+            List<HistoryEvent> series = similar.computeIfAbsent(seriesOf(event), _ -> new ArrayList<>());
             if (!series.isEmpty()
-                    && event.startMillis() - series.get(series.size() - 1).startMillis()
-                            > MAX_PAUSE_OF_A_SERIES_MILLIS) {
+                    && event.startMillis() - series.getLast().startMillis() > MAX_PAUSE_OF_A_SERIES_MILLIS) {
                 addSeries(series);
                 series.clear();
             }

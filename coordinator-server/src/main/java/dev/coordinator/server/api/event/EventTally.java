@@ -51,9 +51,9 @@ final class EventTally {
 
     /** Group of the events that one pool had again and again. */
     static EventTally ofSeries(List<HistoryEvent> series) {
-        EventTally tally = new EventTally(series.get(0));
+        EventTally tally = new EventTally(series.getFirst());
         series.stream().skip(1).forEach(event -> tally.add(new EventTally(event)));
-        if (series.get(0).isFailure() || restartsQuickly(series)) {
+        if (series.getFirst().isFailure() || restartsQuickly(series)) {
             tally.isCrashLoop = true;
             tally.severity = Severity.SEVERITY_PROBLEM;
         }
@@ -159,8 +159,8 @@ final class EventTally {
                     ? many + onHost
                     : many
                             + within
-                            + (newest.get(0).runs() > 1 ? "; among them: " : "; the last: ")
-                            + newest.get(0).text();
+                            + (newest.getFirst().runs() > 1 ? "; among them: " : "; the last: ")
+                            + newest.getFirst().text();
         }
         if (!pool.isEmpty() && !example.isFailure()) {
             String what = switch (cause) {
@@ -170,7 +170,7 @@ final class EventTally {
                 case EVENT_CAUSE_UNREACHABLE -> " times without a response from the cluster";
                 default -> " changes";
             };
-            return count + what + within + "; the last: " + newest.get(0).text();
+            return count + what + within + "; the last: " + newest.getFirst().text();
         }
         Change change = example.change();
         String by = change.trigger().requester().name().isEmpty() || change.cause() == Change.ChangeCause.NONE

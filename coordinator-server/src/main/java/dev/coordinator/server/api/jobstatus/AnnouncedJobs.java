@@ -103,7 +103,7 @@ final class AnnouncedJobs {
         List<Announcer> having = having(job).toList();
         return having.stream()
                 .skip(1)
-                .flatMap(other -> difference(job, having.get(0), other).stream())
+                .flatMap(other -> difference(job, having.getFirst(), other).stream())
                 .findFirst();
     }
 
@@ -114,7 +114,7 @@ final class AnnouncedJobs {
         return hosts.stream()
                 .skip(1)
                 .flatMap(other -> {
-                    Announcer one = hosts.get(0);
+                    Announcer one = hosts.getFirst();
                     return difference("files", one, one.file(), other, other.file())
                             .or(() -> zoneDifference(one, one.zone(), other, other.zone()))
                             .stream();
@@ -124,7 +124,7 @@ final class AnnouncedJobs {
 
     private static Optional<String> zoneDifference(Announcer one, String first, Announcer other, String second) {
         Optional<String> names = difference("time zones", one, first, other, second);
-return names.isPresent() && haveSameRules(first, second) ? Optional.empty() : names;
+        return names.isPresent() && haveSameRules(first, second) ? Optional.empty() : names;
     }
 
     private static Optional<String> difference(String job, Announcer one, Announcer other) {

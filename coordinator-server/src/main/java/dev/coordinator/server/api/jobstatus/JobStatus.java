@@ -1,6 +1,5 @@
 package dev.coordinator.server.api.jobstatus;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.common.move.JobTiming;
 import dev.coordinator.common.text.WallTimeText;
@@ -130,7 +129,7 @@ public record JobStatus(
             this.announced = announced;
             this.requests = new PendingRequests(pool.checkpoints().values(), name);
             this.wallMillis = wallMillis;
-            this.events = Lists.reverse(pool.jobs().changes()).stream()
+            this.events = pool.jobs().changes().reversed().stream()
                     .filter(change -> change.job().orElseThrow().job().equals(name))
                     .toList();
             this.origin = pool.jobs().reports().stream()
@@ -139,7 +138,7 @@ public record JobStatus(
                     .flatMap(each -> each.report().job(name).stream())
                     .map(ReportedJob::origin)
                     .findFirst()
-                    .or(() -> latest(event -> true).map(JobEvent::origin))
+                    .or(() -> latest(_ -> true).map(JobEvent::origin))
                     .orElse(JobOrigin.UNKNOWN);
             this.label = JobEventText.job(name, origin);
         }
@@ -195,12 +194,15 @@ public record JobStatus(
             // An interruption without output must not hide the error of the failure before it.
             Optional<JobEvent> last = latest(event -> event.outcome() != RunOutcome.MISSED);
             Optional<JobEvent> failure = latest(event -> event.outcome() == RunOutcome.FAILED);
-if (last.isPresent() && last.get().outcome() == RunOutcome.INTERRUPTED && last.get().errorOutput().isEmpty()
-&& failure.isPresent() && !failure.get().errorOutput().isEmpty()) {
-last = failure;
-}
-last.ifPresent(event -> job.setLastIncident(JobMessages.incident(event)));
-pool.jobs().reports().stream()
+            if (last.isPresent()
+                    && last.get().outcome() == RunOutcome.INTERRUPTED
+                    && last.get().errorOutput().isEmpty()
+                    && failure.isPresent()
+                    && !failure.get().errorOutput().isEmpty()) {
+                last = failure;
+            }
+            last.ifPresent(event -> job.setLastIncident(JobMessages.incident(event)));
+            pool.jobs().reports().stream()
                     .filter(InstanceReport::holdsLease)
                     .flatMap(primary -> primary.report().job(name).stream())
                     .forEach(reported -> {
@@ -301,8 +303,8 @@ pool.jobs().reports().stream()
         private void addRuns(PastRuns history) {
             List<JobRun> runs = new ArrayList<>(
                     history.runs().stream().map(StatusReader::toProto).toList());
-            JobRun last = !runs.isEmpty() && runs.get(0).getDue().equals(job.getLastRun())
-                    ? runs.remove(0)
+            JobRun last = !runs.isEmpty() && runs.getFirst().getDue().equals(job.getLastRun())
+                    ? runs.removeFirst()
                     : JobRun.newBuilder().setDue(job.getLastRun()).build();
             job.addRuns(last.toBuilder().setResult(job.getResult())).addAllRuns(runs);
         }

@@ -133,7 +133,7 @@ public final class GrpcServer {
     private static boolean welcome(Channel connection, SslHandler tls, ListenerTls listener, boolean cameWithMany) {
         CallOrigin.remember(
                 connection.remoteAddress(), CallOrigin.certificate(tls.engine().getSession(), listener), cameWithMany);
-        return HTTP2.get(0).equals(tls.applicationProtocol());
+        return HTTP2.getFirst().equals(tls.applicationProtocol());
     }
 
     private void listen(UnixListenAddress listenAddress) throws IOException {
@@ -184,7 +184,7 @@ public final class GrpcServer {
     }
 
     public int port() {
-        return servers.get(0).getPort();
+        return servers.getFirst().getPort();
     }
 
     /** Accepts no more calls. */

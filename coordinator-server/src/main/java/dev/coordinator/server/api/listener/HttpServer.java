@@ -94,7 +94,7 @@ public final class HttpServer {
             @Override
             public ServerBootstrap secure(ServerBootstrap server, EventLoopGroup connections) {
                 return server.group(handshakes.group(), connections)
-                        .handler(handshakes.acceptor(tls.serverContext(HTTP), (connection, handler) -> true));
+                        .handler(handshakes.acceptor(tls.serverContext(HTTP), (_, _) -> true));
             }
 
             @Override

@@ -40,7 +40,7 @@ final class SilentConnectionPinger extends ChannelInboundHandlerAdapter {
         PingedConnection connection = new PingedConnection((Channel) accepted);
         connection.channel.pipeline().addFirst(connection);
         connections.add(connection);
-        var unused = connection.channel.closeFuture().addListener(closed -> connections.remove(connection));
+        var _ = connection.channel.closeFuture().addListener(_ -> connections.remove(connection));
         scheduleCheck();
         listener.fireChannelRead(accepted);
     }
@@ -48,7 +48,7 @@ final class SilentConnectionPinger extends ChannelInboundHandlerAdapter {
     private synchronized void scheduleCheck() {
         if (!isScheduled && !connections.isEmpty()) {
             isScheduled = true;
-            var unused = time.schedule(CHECK_PERIOD, this::check);
+            var _ = time.schedule(CHECK_PERIOD, this::check);
         }
     }
 
@@ -93,7 +93,7 @@ final class SilentConnectionPinger extends ChannelInboundHandlerAdapter {
         private void ping() {
             ChannelHandlerContext http2 = channel.pipeline().context(Http2ConnectionHandler.class);
             if (http2 != null) {
-                var unused = ((Http2ConnectionHandler) http2.handler())
+                var _ = ((Http2ConnectionHandler) http2.handler())
                         .encoder()
                         .writePing(http2, false, PAYLOAD, http2.newPromise());
                 http2.flush();

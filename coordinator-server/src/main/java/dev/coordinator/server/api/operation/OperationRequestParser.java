@@ -112,10 +112,12 @@ public final class OperationRequestParser {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.violations.requireInstance(request.getInstanceId());
         IncarnationId incarnation = new IncarnationId(request.getIncarnation());
-return parser.toCommand(() -> new Operation.Evict(InstanceId.of(request.getInstanceId()), incarnation.isBare() ? Optional.empty() : Optional.of(incarnation)));
-}
+        return parser.toCommand(() -> new Operation.Evict(
+                InstanceId.of(request.getInstanceId()),
+                incarnation.isBare() ? Optional.empty() : Optional.of(incarnation)));
+    }
 
-static Command.Operate parse(DeletePoolRequest request) {
+    static Command.Operate parse(DeletePoolRequest request) {
         return new OperationRequestParser(request).toCommand(Operation.Delete::new);
     }
 

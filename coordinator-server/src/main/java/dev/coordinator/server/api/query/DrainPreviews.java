@@ -71,7 +71,7 @@ record DrainPreviews(QueryExecutor queries, PoolScanner scanner, RequiredPools r
 
     private static Predicate<InstanceView> concernedBy(PreviewDrainRequest request) {
         if (!request.getToSite().isEmpty()) {
-            return any -> true;
+            return _ -> true;
         }
         LabelFilter label = LabelFilter.parse(request.getLabel());
         return each -> label.matches(each) || label.hasDrained(each);

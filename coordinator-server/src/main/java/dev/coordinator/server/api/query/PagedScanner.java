@@ -61,8 +61,7 @@ public abstract class PagedScanner<V, P> {
 
     /** Returns the page of a scanner that skips no pool. An empty one is the last. */
     public final ScannedPage<P> pageOf(List<P> pools) {
-        return new ScannedPage<>(
-                pools, pools.isEmpty() ? Optional.empty() : Optional.of(nameOf(pools.get(pools.size() - 1))));
+        return new ScannedPage<>(pools, pools.isEmpty() ? Optional.empty() : Optional.of(nameOf(pools.getLast())));
     }
 
     private record Request<V>(Caller caller, V visitor, Runnable done, Consumer<CommandFailure> failed) {}

@@ -68,7 +68,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
         for (NodeId node : links.nodes()) {
             links.siteOf(node)
                     .ifPresent(name -> withNodes
-                            .computeIfAbsent(name, first -> new CountedSite())
+                            .computeIfAbsent(name, _ -> new CountedSite())
                             .spelled(name)
                             .site
                             .addNodeIds(node.value()));
@@ -88,7 +88,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
                 if (page.isEmpty()) {
                     done.run();
                 } else {
-                    countAfter(Optional.of(page.get(page.size() - 1).view().name()), reader, done, failed);
+                    countAfter(Optional.of(page.getLast().view().name()), reader, done, failed);
                 }
             }
 
@@ -153,7 +153,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
         if (tally != null) {
             return tally.spelled(name);
         }
-        tally = others.computeIfAbsent(name, first -> new CountedSite());
+        tally = others.computeIfAbsent(name, _ -> new CountedSite());
         if (others.size() > MAX_OTHER_SITES) {
             others.pollLastEntry();
             isTruncated = true;

@@ -30,10 +30,10 @@ final class Terms {
         for (Change change : history) {
             boolean isGrant = change.kind() == ChangeKind.GRANTED;
             if (!terms.isEmpty() && (isGrant || ENDS.contains(change.kind()))) {
-                end(terms.get(terms.size() - 1), change, pool);
+                end(terms.getLast(), change, pool);
             }
             if (!terms.isEmpty() && (isGrant || (change.kind() == ChangeKind.VACATED && change.epoch() != 0))) {
-                Term.Builder term = terms.get(terms.size() - 1);
+                Term.Builder term = terms.getLast();
                 boolean isOutage = isGrant
                         ? !change.isPlanned() || change.outageMillis() > 0
                         : isOutageSoFar(change, pool, wallMillis);
@@ -47,8 +47,8 @@ final class Terms {
                         .setStartMs(change.wallMillis()));
             }
         }
-        if (!terms.isEmpty() && terms.get(terms.size() - 1).getEndMs() == 0) {
-            Term.Builder last = terms.get(terms.size() - 1);
+        if (!terms.isEmpty() && terms.getLast().getEndMs() == 0) {
+            Term.Builder last = terms.getLast();
             long overdue = PoolFindings.overdueMillis(pool);
             if (pool.primary().isEmpty()) {
                 // The history has dropped its end.

@@ -31,7 +31,7 @@ final class GroupDifferences {
         for (LabelledInstance host : hosts) {
             for (String image : WORDS.split(host.labels().getOrDefault(GroupLabels.IMAGES, ""))) {
                 variantsByName
-                        .computeIfAbsent(image.split("=", 2)[0], name -> new LinkedHashMap<>())
+                        .computeIfAbsent(image.split("=", 2)[0], _ -> new LinkedHashMap<>())
                         .putIfAbsent(image, host.id() + " has " + image);
             }
         }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -75,22 +76,38 @@ record HostFindings(PoolView pool, FindingList found) {
                                 + " correct what the host reports. Then restart coordctl there"));
     }
 
-    /** The view has the labels of the primary, and of the hosts of a group. */
     void checkHooks() {
-        Map<InstanceId, Map<String, String>> labels = new LinkedHashMap<>();
-        pool.primary().ifPresent(primary -> labels.put(primary.instance(), primary.labels()));
-        pool.groupHosts().forEach(host -> labels.put(host.id(), host.labels()));
-        String text = labels.entrySet().stream()
-                .filter(host -> host.getValue().containsKey(GroupLabels.HOOK_FAILED))
-                .limit(MAX_HOST_TEXTS)
-                .map(host -> "on " + host.getKey() + ": " + host.getValue().get(GroupLabels.HOOK_FAILED))
-                .collect(Collectors.joining("; "));
+        String text = labelOfHosts(GroupLabels.HOOK_FAILED, _ -> true);
         if (!text.isEmpty()) {
             found.warn(
                     PoolCheck.HOOK_FAILED,
                     "a hook has failed " + text,
                     "see the log of coordctl there; this finding ends with that host's next term, or a restart of its coordctl");
         }
+    }
+
+    /** Finds installations that keep running although {@code coordctl install} would refuse them now. */
+    void checkUndeclared() {
+        String text = labelOfHosts(GroupLabels.UNDECLARED, value -> !value.isEmpty());
+        if (!text.isEmpty()) {
+            found.problem(
+                    PoolCheck.UNDECLARED,
+                    "work can run twice or lose its data, and that is not declared; " + text,
+                    "run coordctl install again on each host; it changes nothing, and names the safe alternative and the value for --accept");
+        }
+    }
+
+    /** The view has the labels of the primary, and of the hosts of a group. */
+    private String labelOfHosts(String key, Predicate<String> counts) {
+        Map<InstanceId, Map<String, String>> labels = new LinkedHashMap<>();
+        pool.primary().ifPresent(primary -> labels.put(primary.instance(), primary.labels()));
+        pool.groupHosts().forEach(host -> labels.put(host.id(), host.labels()));
+        return labels.entrySet().stream()
+                .filter(host -> host.getValue().containsKey(key)
+                        && counts.test(host.getValue().get(key)))
+                .limit(MAX_HOST_TEXTS)
+                .map(host -> "on " + host.getKey() + ": " + host.getValue().get(key))
+                .collect(Collectors.joining("; "));
     }
 
     void checkGroup(long wallMillis) {
@@ -178,11 +195,11 @@ record HostFindings(PoolView pool, FindingList found) {
                     PoolCheck.TERM_FAILED,
                     (pool.settings().failback() ? "failback waits, because " : "") + "the last term has failed " + text,
                     "repair the host; then restart coordctl there, or run: coordctl switchover " + pool.name()
-                            + " --to " + (hosts.size() == 1 ? hosts.get(0) : "INSTANCE"));
+                            + " --to " + (hosts.size() == 1 ? hosts.getFirst() : "INSTANCE"));
         });
     }
 
-    /** A host also sends some facts as doubts, for clusters with older rules. */
+    /** A host of 2.0.0 also sends some facts as doubts. */
     private static boolean repeatsFact(ReportedProblem problem, ReportedJobs report) {
         return problem.kind() == ProblemKind.START_DOUBTED
                 && Stream.of(ProblemKind.START_REFUSED, ProblemKind.TERM_FAILED, ProblemKind.PART_DOWN)
@@ -197,7 +214,7 @@ record HostFindings(PoolView pool, FindingList found) {
                         .filter(problem ->
                                 problem.kind() == kind && !repeatsFact(problem, each.report()) && !repeatsGap(problem))
                         .forEach(problem -> instancesByText
-                                .computeIfAbsent(problem.text(), text -> new ArrayList<>())
+                                .computeIfAbsent(problem.text(), _ -> new ArrayList<>())
                                 .add(each.instance().value())));
         return instancesByText;
     }

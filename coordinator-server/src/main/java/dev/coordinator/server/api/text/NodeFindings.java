@@ -57,11 +57,6 @@ public final class NodeFindings {
     }
 
     /** Returns the findings for a node's status, problems first. */
-    public static List<Finding> of(StatusResponseOrBuilder status) {
-        return of(status, false);
-    }
-
-    /** As above, for a node that may be stalled. */
     public static List<Finding> of(StatusResponseOrBuilder status, boolean isStalled) {
         NodeFindings findings = new NodeFindings(status);
         findings.checkRole(isStalled);

@@ -94,7 +94,7 @@ public final class PoolFindings {
         hosts.checkHosts();
         hosts.checkGroup(wallMillis);
         hosts.checkHooks();
-        UndeclaredFindings.check(pool, findings.found);
+        hosts.checkUndeclared();
         JobStatus.hostDifference(pool)
                 .ifPresent(text ->
                         findings.found.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
@@ -339,7 +339,7 @@ public final class PoolFindings {
 
     private void checkIdentities() {
         if (!pool.dualClaims().isEmpty()) {
-            DualClaim latest = pool.dualClaims().get(pool.dualClaims().size() - 1);
+            DualClaim latest = pool.dualClaims().getLast();
             if (latest.wallMillis() > wallMillis - RECENT_MILLIS) {
                 String address = latest.claimant().address();
                 found.problem(
@@ -458,12 +458,12 @@ public final class PoolFindings {
                             .collect(Collectors.joining("; "))
                     + (affected.size() > 3 ? "; and " + count(affected.size() - 3, "more job") : "");
             String clear = "coordctl checkpoint clear " + name + " " + JobNames.RECORD
-                    + affected.get(0).job().getName();
+                    + affected.getFirst().job().getName();
             String seeLogs = "check whether the work must be repeated; the logs of the instances name the runs";
             String seeRuns = areRunsShown
                     ? "check whether the work must be repeated; the output of a run is in the log of its instance"
                     : "check whether the work must be repeated: coordctl jobs show " + name + " "
-                            + affected.get(0).job().getName();
+                            + affected.getFirst().job().getName();
             int standing = (int) affected.stream()
                     .filter(job -> job.ofLastRun().contains(trouble))
                     .count();

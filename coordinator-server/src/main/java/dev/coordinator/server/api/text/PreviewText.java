@@ -109,7 +109,7 @@ public final class PreviewText {
     private String lastGap() {
         return copy.history(before.name()).orElse(List.of()).stream()
                 .filter(change -> change.kind() == ChangeKind.GRANTED && change.cause() == ChangeCause.SWITCHOVER)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(Change::vacantForMillis)
                 .map(millis -> " At the last switchover that took " + DurationText.rough(millis) + ".")
                 .orElse("");
@@ -158,7 +158,7 @@ public final class PreviewText {
         } else if (after.nextInLine().isEmpty()) {
             say("No other instance could take over.");
         } else {
-            say("Then " + after.nextInLine().get(0) + " would take over.");
+            say("Then " + after.nextInLine().getFirst() + " would take over.");
         }
         say("For an orderly handover, switch over first.");
     }

@@ -175,7 +175,7 @@ public final class SiteVerdict {
                 named.add((without - named.size()) + " more");
             }
             parts.add(list(named) + (without == 1 ? " has none" : " have none"));
-            remedy("run an instance in another site; coordctl explain " + named.get(0)
+            remedy("run an instance in another site; coordctl explain " + named.getFirst()
                     + " shows if one is cordoned, is not electable or may fail to start, or if the pool is paused");
         }
         if (unknown > 0) {

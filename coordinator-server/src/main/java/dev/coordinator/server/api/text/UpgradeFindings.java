@@ -34,7 +34,7 @@ public final class UpgradeFindings {
 
     /** In whole minutes, because each report of another node moves it by some seconds. */
     private static long date(UpgradePlan plan, long nowMillis) {
-        return (nowMillis + plan.remaining().toMillis() + MINUTE_MILLIS - 1) / MINUTE_MILLIS * MINUTE_MILLIS;
+        return Math.ceilDiv(nowMillis + plan.remaining().toMillis(), MINUTE_MILLIS) * MINUTE_MILLIS;
     }
 
     private static String text(UpgradePlan plan, long nowMillis) {

@@ -29,7 +29,7 @@ final class LinkFindingsTest {
     }
 
     private List<String> texts() {
-        return NodeFindings.of(status).stream().map(Finding::getText).toList();
+        return NodeFindings.of(status, false).stream().map(Finding::getText).toList();
     }
 
     @Test
@@ -70,7 +70,7 @@ final class LinkFindingsTest {
         assertThat(texts()).isEmpty();
 
         status.getNodesBuilder(0).setElectionTimeoutFixed(true);
-        assertThat(NodeFindings.of(status)).singleElement().satisfies(finding -> {
+        assertThat(NodeFindings.of(status, false)).singleElement().satisfies(finding -> {
             assertThat(finding.getText())
                     .startsWith("its raft.election_timeout of 600ms is too short for the round trip of 80ms to n3");
             assertThat(finding.getRemedy()).endsWith("set raft.election_timeout: 3s on every node");

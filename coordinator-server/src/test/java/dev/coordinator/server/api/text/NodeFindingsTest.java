@@ -30,9 +30,9 @@ final class NodeFindingsTest {
                 .addCertificates(
                         ListenerCertificate.newBuilder().setListener("api").setNotAfterMs(20));
 
-        assertThat(NodeFindings.of(status))
+        assertThat(NodeFindings.of(status, false))
                 .anyMatch(found -> found.getRemedy().equals("coordctl setup DIR --renew --push"));
-        assertThat(NodeFindings.of(status.setWallTimeMs(30)))
+        assertThat(NodeFindings.of(status.setWallTimeMs(30), false))
                 .anyMatch(found -> found.getRemedy().endsWith("install n1.node"));
     }
 
@@ -85,7 +85,7 @@ final class NodeFindingsTest {
                 .setMaxUs(max)
                 .build();
 
-        assertThat(NodeFindings.of(status().setLogWrites(writes)))
+        assertThat(NodeFindings.of(status().setLogWrites(writes), false))
                 .extracting(finding -> finding.getSeverity().name().replace("SEVERITY_", ""))
                 .isEqualTo(severity.isEmpty() ? List.of() : List.of(severity));
     }
@@ -107,7 +107,7 @@ final class NodeFindingsTest {
     })
     void aDiskThatIsAboutToBeFullIsAProblem(long totalMebibytes, long freeMebibytes, String severity) {
         assertThat(NodeFindings.of(
-                        status().setDiskTotalBytes(totalMebibytes << 20).setDiskFreeBytes(freeMebibytes << 20)))
+                        status().setDiskTotalBytes(totalMebibytes << 20).setDiskFreeBytes(freeMebibytes << 20), false))
                 .extracting(finding -> finding.getSeverity().name())
                 .containsExactly("SEVERITY_" + severity);
     }
@@ -119,7 +119,7 @@ final class NodeFindingsTest {
         ListenerCertificate.Builder certificate =
                 ListenerCertificate.newBuilder().setNotAfterMs(end).setWarnFromMs(end - warningHours * 3_600_000);
 
-        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+        assertThat(NodeFindings.of(status().addCertificates(certificate), false))
                 .extracting(finding -> finding.getSeverity().name())
                 .containsExactly("SEVERITY_" + severity);
     }
@@ -133,7 +133,7 @@ final class NodeFindingsTest {
                 .setTrusted(true)
                 .setNotAfterMs(NOW + DAY)
                 .setWarnFromMs(NOW - 29 * DAY);
-        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+        assertThat(NodeFindings.of(status().addCertificates(certificate), false))
                 .extracting(finding -> finding.getSeverity().name())
                 .containsExactly("SEVERITY_PROBLEM");
 
@@ -142,12 +142,12 @@ final class NodeFindingsTest {
                 .setTrusted(true)
                 .setNotAfterMs(NOW + 90 * DAY)
                 .setWarnFromMs(NOW + 60 * DAY);
-        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+        assertThat(NodeFindings.of(status().addCertificates(certificate), false))
                 .extracting(finding -> finding.getSeverity().name())
                 .containsExactly("SEVERITY_WARNING");
 
         certificate.getIssuersBuilder(0).setOwnChain(true);
-        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+        assertThat(NodeFindings.of(status().addCertificates(certificate), false))
                 .extracting(finding -> finding.getSeverity().name())
                 .containsExactly("SEVERITY_PROBLEM");
     }
@@ -193,13 +193,13 @@ final class NodeFindingsTest {
         StatusResponse.Builder status =
                 status().clearAccess().setNodes(0, node("n1", true).setApiAddress(address));
 
-        assertThat(NodeFindings.of(status))
+        assertThat(NodeFindings.of(status, false))
                 .hasSize(findings)
                 .allMatch(each -> each.getCheck().equals("access"));
     }
 
     private static void assertFindings(StatusResponse.Builder status, String... findings) {
-        assertThat(NodeFindings.of(status))
+        assertThat(NodeFindings.of(status, false))
                 .extracting(finding -> finding.getSeverity().name().replace("SEVERITY_", "") + " " + finding.getCheck()
                         + " " + finding.getNodeId() + ": " + finding.getText())
                 .containsExactly(findings);
