@@ -4,7 +4,9 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
+import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -15,6 +17,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The C library of this process, glibc or musl, on Linux for x86-64 and AArch64. Safe for use by any thread.
@@ -31,17 +34,18 @@ public final class NativeLibc {
 
     private final Linker linker = Linker.nativeLinker();
     private final long errnoOffset = Linker.Option.captureStateLayout().byteOffset(PathElement.groupElement("errno"));
-    private final MethodHandle plainCall;
+    private final MethodHandle plainCall = link();
 
-    /** For {@code syscall}, whose parameters after the first are variadic. */
-    private final MethodHandle variadicCall;
+    /** For {@code syscall}, whose parameters after the first are variadic. The unit of a program never needs it. */
+    private final Supplier<MethodHandle> variadicCall =
+            Suppliers.memoize(() -> link(Linker.Option.firstVariadicArg(1)));
 
-    private NativeLibc() {
-        FunctionDescriptor signature =
-                FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
-        Linker.Option errno = Linker.Option.captureCallState("errno");
-        plainCall = linker.downcallHandle(signature, errno);
-        variadicCall = linker.downcallHandle(signature, errno, Linker.Option.firstVariadicArg(1));
+    private NativeLibc() {}
+
+    private MethodHandle link(Linker.Option... options) {
+        return linker.downcallHandle(
+                FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                ObjectArrays.concat(options, Linker.Option.captureCallState("errno")));
     }
 
     /** Starts Java's linker. That is slow, so only commands that keep running call it. */
@@ -77,7 +81,7 @@ public final class NativeLibc {
      * before 2.36 has a function for that.
      */
     public int pidfdOpen(long pid) {
-        return checked(invoke(variadicCall, "syscall", SYS_PIDFD_OPEN, pid, 0));
+        return checked(invoke(variadicCall.get(), "syscall", SYS_PIDFD_OPEN, pid, 0));
     }
 
     private record CallResult(long value, int errno) {}
