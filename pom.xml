@@ -78,10 +78,10 @@
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <!-- The starter supports both, and only its modules use them. -->
-    <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-6.version>6.2.19</spring-6.version>
+    <!-- Only the starter's modules use them. It is built with Spring Boot 4, and also tested with 3.5. -->
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
+    <spring-7.version>7.1.1</spring-7.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
 
     <!-- Pinned because libraries require different versions. -->
     <guava.version>33.8.0-jre</guava.version>

@@ -30,55 +30,42 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Provided by the application, in its own version of Spring Boot: 3.5 or 4. -->
+    <!-- Provided by the application, in its own version of Spring Boot. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
-      <version>${spring-boot-3.version}</version>
+      <version>${spring-boot-4.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
-      <version>${spring-boot-3.version}</version>
+      <version>${spring-boot-4.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-tx</artifactId>
-      <version>${spring-6.version}</version>
+      <version>${spring-7.version}</version>
       <scope>provided</scope>
-    </dependency>
-    <!-- Since Spring Boot 4, health indicators have another package. -->
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-health</artifactId>
-      <version>${spring-boot-4.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
 
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
-      <version>${spring-boot-3.version}</version>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
+      <version>${spring-boot-4.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-messaging</artifactId>
-      <version>${spring-6.version}</version>
+      <version>${spring-7.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
-      <version>${spring-boot-3.version}</version>
+      <version>${spring-boot-4.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -117,10 +104,6 @@
           <systemPropertyVariables>
             <server.tomcat.basedir>${project.build.directory}/tomcat</server.tomcat.basedir>
           </systemPropertyVariables>
-          <!-- As in an application with Spring Boot 3.5. -->
-          <classpathDependencyExcludes>
-            <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
-          </classpathDependencyExcludes>
         </configuration>
       </plugin>
       <plugin>
@@ -131,7 +114,7 @@
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
-              <version>${spring-boot-3.version}</version>
+              <version>${spring-boot-4.version}</version>
             </path>
           </annotationProcessorPaths>
         </configuration>
@@ -140,15 +123,14 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Libraries of an application with Spring Boot 3.5, for the integration test of the example. -->
-            <id>spring-boot-3</id>
+            <!-- Libraries of an application, for the Spring programs of the system tests. -->
+            <id>application</id>
             <phase>package</phase>
             <goals>
               <goal>build-classpath</goal>
             </goals>
             <configuration>
-              <excludeArtifactIds>spring-boot-health</excludeArtifactIds>
-              <outputFile>${project.build.directory}/spring-boot-3.classpath</outputFile>
+              <outputFile>${project.build.directory}/application.classpath</outputFile>
             </configuration>
           </execution>
         </executions>

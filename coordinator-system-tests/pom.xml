@@ -199,41 +199,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- -Doldest.java=JAVA_HOME: runs the launch scripts, TLS and a failover once more, on that Java. -->
-    <profile>
-      <id>oldest-java</id>
-      <activation>
-        <property>
-          <name>oldest.java</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>oldest-java</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <jvm>${oldest.java}/bin/java</jvm>
-                  <reportNameSuffix>oldest-java</reportNameSuffix>
-                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-oldest-java.xml</summaryFile>
-                  <includes>
-                    <include>**/LaunchScriptIT.java</include>
-                    <include>**/TlsIT.java</include>
-                  </includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -27,15 +27,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example runs on Spring Boot 3.5 and 4 in one pool, with a real node. */
+/** Two instances of the example in one pool, with a real node. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class FailoverIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String LEDGER = "ledger.txt";
-    private static final Path STARTER = Path.of("../coordinator-spring-boot-starter/target");
 
-    /** The order of status and details differs between the versions of Spring Boot. */
+    /** Accepts status and details in any order. */
     private static final Pattern UP_WITH_ROLE =
             Pattern.compile("\"coordinator\":\\{(?=[^}]*}?[^}]*\"status\":\"UP\")[^}]*\"role\":\"(\\w+)\"");
 
@@ -61,17 +60,17 @@ final class FailoverIT {
 
     private void failOverAndStop(RealNode node) throws Exception {
         String http = node.url();
-        Example boot3 = startExample(springBoot3(), node);
-        Example boot4 = startExample(System.getProperty("java.class.path"), node);
+        Example first = startExample(node);
+        Example second = startExample(node);
         await().atMost(PATIENCE)
                 .ignoreExceptions()
-                .until(() -> Stream.of(roleOf(boot3), roleOf(boot4))
+                .until(() -> Stream.of(roleOf(first), roleOf(second))
                         .sorted()
                         .toList()
                         .equals(List.of("PRIMARY", "STANDBY")));
         await().atMost(PATIENCE).until(() -> latestWriter() != 0);
-        Example primary = latestWriter() == boot3.process().pid() ? boot3 : boot4;
-        Example next = primary.equals(boot3) ? boot4 : boot3;
+        Example primary = latestWriter() == first.process().pid() ? first : second;
+        Example next = primary.equals(first) ? second : first;
 
         primary.process().destroyForcibly().waitFor();
         await().atMost(PATIENCE).until(() -> latestWriter() == next.process().pid());
@@ -126,15 +125,14 @@ final class FailoverIT {
         return role.find() ? role.group(1) : health;
     }
 
-    private Example startExample(String classPath, RealNode node) throws IOException {
+    private Example startExample(RealNode node) throws IOException {
         int port = FreePorts.draw();
         Process process = start(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Djava.io.tmpdir=" + folder,
-                "-cp",
-                classPath,
+                "-cp", System.getProperty("java.class.path"),
                 InvoiceApplication.class.getName(),
                 "--coordinator.endpoints=" + node.endpoint(),
                 "--server.address=127.0.0.1",
@@ -159,14 +157,6 @@ final class FailoverIT {
         return folder.resolve(process.pid() + ".txt");
     }
 
-    /** Class path of the example with the libraries of Spring Boot 3.5. */
-    private static String springBoot3() throws IOException {
-        return String.join(
-                ":",
-                "target/classes",
-                STARTER.resolve("classes").toString(),
-                Files.readString(STARTER.resolve("spring-boot-3.classpath")).strip());
-    }
 
     private HttpResponse<String> get(String url) throws IOException, InterruptedException {
         return client.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());

@@ -1,5 +1,13 @@
 package dev.coordinator.spring;
 
+import org.springframework.context.annotation.Lazy;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.health.contributor.Health;
+import org.apache.commons.logging.LogFactory;
+import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
@@ -19,54 +27,42 @@ import org.springframework.context.annotation.Configuration;
 @AutoConfiguration(after = CoordinatorAutoConfiguration.class)
 public class CoordinatorActuatorAutoConfiguration {
 
-    /**
-     * Health of the membership. A standby is healthy. So is an instance that can't reach the cluster, or a failure of
-     * the cluster would take the application out of service; its status is unknown.
-     */
-    enum MembershipHealth {
-        UP,
-        UNKNOWN,
-        /** Another process has replaced this one, which can become primary only after a restart. */
-        DOWN;
-
-        static MembershipHealth of(ApplicationMembership application) {
-            return application
-                    .joined()
-                    .map(Membership::status)
-                    .map(status -> status.role() == MemberRole.SUPERSEDED
-                            ? DOWN
-                            : status.failure().isPresent() ? UNKNOWN : UP)
-                    .orElse(UNKNOWN);
-        }
-    }
-
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
-    static class SpringBoot3Health {
+    @ConditionalOnClass(HealthIndicator.class)
+    static class MembershipHealth {
 
         @Bean
-        @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator("coordinator")
-        org.springframework.boot.actuate.health.HealthIndicator coordinatorHealthIndicator(
-                ApplicationMembership application) {
-            return () -> org.springframework.boot.actuate.health.Health.status(
-                            MembershipHealth.of(application).name())
+        @ConditionalOnEnabledHealthIndicator("coordinator")
+        HealthIndicator coordinatorHealthIndicator(ApplicationMembership application) {
+            return () -> Health.status(application.joined().map(MembershipHealth::statusOf).orElse(Status.UNKNOWN))
                     .withDetails(details(application))
                     .build();
         }
+
+        /**
+         * A standby is healthy. An instance that can't reach the cluster isn't down either, or a failure of the cluster
+         * would take the application out of service.
+         */
+        private static Status statusOf(Membership membership) {
+            MemberStatus status = membership.status();
+            if (status.role() == MemberRole.SUPERSEDED) {
+                return Status.DOWN; // Another process has replaced this one, which needs a restart.
+            }
+            return status.failure().isPresent() ? Status.UNKNOWN : Status.UP;
+        }
     }
 
+    /** The actuator of Spring Boot 3 has its health indicators in another package, and would silently lack ours. */
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(org.springframework.boot.health.contributor.HealthIndicator.class)
-    static class SpringBoot4Health {
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @ConditionalOnProperty(name = "management.health.coordinator.enabled", matchIfMissing = true)
+    @Lazy(false)
+    static class MissingHealthWarning {
 
-        @Bean
-        @org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator("coordinator")
-        org.springframework.boot.health.contributor.HealthIndicator coordinatorHealthIndicator(
-                ApplicationMembership application) {
-            return () -> org.springframework.boot.health.contributor.Health.status(
-                            MembershipHealth.of(application).name())
-                    .withDetails(details(application))
-                    .build();
+        MissingHealthWarning() {
+            LogFactory.getLog(CoordinatorActuatorAutoConfiguration.class)
+                    .warn("the health indicator 'coordinator' is missing, because it needs Spring Boot 4. Upgrade Spring"
+                            + " Boot, or set management.health.coordinator.enabled=false to accept that");
         }
     }
 

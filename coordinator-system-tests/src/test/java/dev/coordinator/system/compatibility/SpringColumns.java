@@ -26,7 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Columns of the contract for the Spring starter, with Spring Boot 3.5. Most trials count as slow for its start. */
+/** Columns of the contract for the Spring starter. Most trials count as slow for its start. */
 final class SpringColumns {
 
     private static final String TICK = "its caller is the scheduler";
@@ -85,7 +85,7 @@ final class SpringColumns {
         public Launcher build(Path folder) throws IOException, InterruptedException {
             Path starter = BuildFiles.ROOT.resolve(Library.STARTER.artifact).resolve("target");
             String libraries =
-                    Files.readString(starter.resolve("spring-boot-3.classpath")).strip();
+                    Files.readString(starter.resolve("application.classpath")).strip();
             List<Path> classPath = Stream.concat(
                             Stream.of(starter.resolve("classes")),
                             Stream.of(libraries.split(File.pathSeparator)).map(Path::of))
