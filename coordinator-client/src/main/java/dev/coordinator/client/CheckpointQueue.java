@@ -161,7 +161,7 @@ final class CheckpointQueue {
                 response.getEpoch() == epoch.number()
                         ? rejection(
                                 Reason.REJECTED,
-                                "the node has ignored the write. Upgrade it to release 1.6.0 first",
+                                "the node has ignored the write. Upgrade the node",
                                 isRepeated())
                         : ended;
             case UNRECOGNIZED -> failure(Reason.OUTCOME_UNKNOWN, message);

@@ -17,7 +17,6 @@ import dev.coordinator.client.internal.NamedWork;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
-import dev.coordinator.client.internal.job.PrimaryLookup;
 import dev.coordinator.client.internal.job.SkippedRuns;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
@@ -54,7 +53,6 @@ final class DefaultMembership
         implements Membership,
                 ResponseHandler,
                 JobChannel.Provider,
-                PrimaryLookup,
                 SkippedRuns,
                 ElectionVeto.VetoProvider,
                 WorkReporter.ReporterProvider,
@@ -203,10 +201,6 @@ final class DefaultMembership
         return jobChannel;
     }
 
-    @Override
-    public void lookUpPrimary() {
-        eventLoop.execute(this::handleNudge);
-    }
 
     @Override
     public void runSkipped(String job) {

@@ -82,10 +82,7 @@ final class RequestProtoMapper {
                 .setInstanceId(instanceIncarnation.instanceId())
                 .setIncarnation(instanceIncarnation.incarnation())
                 .setSeq(leave.seq());
-        // Nodes of release 1.6.0 ignore the report, but count a death as a failed term too.
-        leave.failure()
-                .ifPresent(
-                        failure -> request.setProcessDied(true).getWorkBuilder().setFailure(failure));
+        leave.failure().ifPresent(failure -> request.getWorkBuilder().setFailure(failure));
         return request.build();
     }
 

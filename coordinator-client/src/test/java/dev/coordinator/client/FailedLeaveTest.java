@@ -33,9 +33,7 @@ final class FailedLeaveTest {
         it.pass(Duration.ofSeconds(2));
 
         assertThat(leave().getSeq()).isGreaterThan(first);
-        assertThat(leave().getProcessDied())
-                .as("for nodes that ignore the report")
-                .isTrue();
+        assertThat(leave().getProcessDied()).isFalse();
         assertThat(leave().getWork()).isEqualTo(crashIn(7));
     }
 

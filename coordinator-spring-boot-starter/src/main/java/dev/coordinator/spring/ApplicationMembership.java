@@ -84,10 +84,7 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
             LOG.warn("coordinator.enabled=false: this instance always acts as primary. Use this for local development"
                     + " only");
         }
-        Registration unused = joined.orElseThrow().membership().onPrimaryChange(primary -> {
-            jobs.primaryChanged(primary.filter(known -> !known.instanceId().equals(member.instanceId())));
-            failingJobs.keepOnly(this::holds);
-        });
+        Registration unused = joined.orElseThrow().membership().onPrimaryChange(_ -> failingJobs.keepOnly(this::holds));
     }
 
     /**

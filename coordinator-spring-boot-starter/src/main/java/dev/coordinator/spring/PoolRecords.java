@@ -7,7 +7,6 @@ import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobAnnouncement;
-import dev.coordinator.client.internal.job.PrimaryLookup;
 import dev.coordinator.client.internal.job.UnnamedJobs;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.spring.MethodSettings.Recording;
@@ -49,11 +48,6 @@ final class PoolRecords {
     private OptionalLong announcedNanos = OptionalLong.empty();
     private volatile boolean wasRestored;
 
-    /** Whether the last primary that was seen may run the methods without recording that, as release 1.6.0 does. */
-    private boolean keepsNoRecords;
-
-    private Instant unrecordedUntil = Instant.EPOCH;
-    private long lookedUpFor;
 
     PoolRecords(Supplier<List<RecordedJob>> jobs, Time time) {
         this.jobs = jobs;
@@ -94,29 +88,12 @@ final class PoolRecords {
                 .toList();
     }
 
-    /** Lets a standby see who is primary at a due time, and so may make the run. */
-    synchronized void lookUpPrimary(Membership membership, long due) {
-        if (due != lookedUpFor && !membership.isPrimary() && membership instanceof PrimaryLookup lookup) {
-            lookedUpFor = due;
-            lookup.lookUpPrimary();
-        }
-    }
-
-    /** @param other empty if no other instance is primary */
-    synchronized void primaryChanged(Optional<KnownPrimary> other) {
-        if (keepsNoRecords) {
-            unrecordedUntil = time.instant();
-        }
-        keepsNoRecords =
-                other.filter(primary -> !UnnamedJobs.areRecordedBy(primary)).isPresent();
-    }
 
     /** After a handover that was cancelled, the term continues with its records. */
     synchronized void beginTerm(Membership membership, Epoch epoch) {
         if (term.equals(Optional.of(epoch)) && unnamed.isPresent()) {
             return;
         }
-        primaryChanged(Optional.empty());
         List<RecordedJob> all = jobs.get();
         UnnamedJobs records = new UnnamedJobs(membership, epoch, LOG::warn);
         term = Optional.of(epoch);
@@ -127,8 +104,7 @@ final class PoolRecords {
                     definitions(all, Recording.UNNAMED),
                     definitions(all, Recording.NONE),
                     definitions(all, Recording.NAMED),
-                    time.instant(),
-                    unrecordedUntil);
+                    time.instant());
         } catch (CheckpointException e) {
             LOG.debug("the term has already ended", e);
         }

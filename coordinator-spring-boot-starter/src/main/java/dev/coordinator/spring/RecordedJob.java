@@ -130,9 +130,7 @@ final class RecordedJob extends ScheduledMethodRunnable {
         pool.jobs().announce(membership);
         long now = time.instant().getEpochSecond();
         if (now >= nextDue) {
-            if (recording() == Recording.UNNAMED) {
-                pool.jobs().lookUpPrimary(membership, nextDue);
-            } else if (recording() == Recording.NONE && !membership.isPrimary()) {
+            if (recording() == Recording.NONE && !membership.isPrimary()) {
                 SkippedRuns.report(membership, definition.name());
             }
             nextDue = definition.schedule().after(now);

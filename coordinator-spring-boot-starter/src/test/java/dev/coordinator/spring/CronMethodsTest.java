@@ -127,27 +127,6 @@ final class CronMethodsTest {
         });
     }
 
-    /** A primary of release 1.6.0 runs the method, and neither announces nor records it. */
-    @ParameterizedTest
-    @CsvSource({"'', 0", "Invoices::send, 1"})
-    void runIsNotRepeatedAfterAPrimaryThatKeepsNoRecord(String announcement, int madeUp) {
-        withJobs(1).run(context -> {
-            awaitRecords(context);
-            KnownPrimary other = new KnownPrimary(
-                    "other", new Epoch(1), time.instant(), "", Map.of("coordinator/jobs", announcement), true);
-
-            failOver(context, () -> {
-                jumpTo(FIRST_DUE.plusSeconds(60));
-                context.getBean(ApplicationMembership.class).jobs().primaryChanged(Optional.of(other));
-            });
-
-            String tomorrow = "\"next\":" + FIRST_DUE.plus(Duration.ofDays(1)).getEpochSecond();
-            advanceUntil(time, () -> checkpoints(context).toString().contains(tomorrow));
-            passTicks();
-            assertThat(runs).hasSize(madeUp);
-            ManualApplications.close(context, time);
-        });
-    }
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)

@@ -72,11 +72,6 @@ final class SpringColumns {
                                     SpringColumns::missedRun,
                                     DUE_RUN_IS_DONE_OR_REPORTED)
                             .slow())
-                    .with(WorkTrial.of(
-                                    "a run in the short term of a primary without records isn't repeated",
-                                    SpringColumns::unrecordedRun,
-                                    DUE_RUN_IS_DONE_OR_REPORTED)
-                            .slow())
                     .exempt(CALLER_LEARNS_OF_A_SKIP, TICK));
 
     private record Billing() implements WorkColumn.Program {
@@ -165,17 +160,6 @@ final class SpringColumns {
         stage.awaitEvent("began");
     }
 
-    /** The rival keeps no records, like an instance of release 1.6.0. */
-    private static void unrecordedRun(WorkStage stage) throws Exception {
-        stage.startAsPrimary();
-        stage.tell("finish");
-        stage.beginSwitchover();
-        stage.awaitRival();
-        Instant afterDueTimes = Instant.now().plusSeconds(6);
-        await("some due times").until(() -> Instant.now().isAfter(afterDueTimes));
-        stage.send("POST", "/instances/rival:leave", "{}");
-        stage.awaitOutput("are not made up");
-    }
 
     /** The record says that the job was due a minute ago. */
     private static void missedRun(WorkStage stage) throws Exception {

@@ -60,17 +60,15 @@ public final class UnnamedJobs {
         this.inMemory = new SharedRecords(membership, epoch, false);
     }
 
-    /** Returns how many of these jobs get a checkpoint each in an empty pool. At least one, for {@link #areRecordedBy}. */
+    /**
+     * Returns how many of these jobs get a checkpoint each in an empty pool. At least one, because a starter of 2.0.0
+     * makes up no run after a primary that announces none.
+     */
     public static int announced(int jobs) {
         return Math.max(
                 1, Math.min(MAX_OWN_RECORDS, (USABLE_BYTES - jobs * SharedRecords.BYTES_PER_JOB) / RECORD_BYTES));
     }
 
-    /** Whether this primary records the runs of such jobs. One that doesn't may still run their methods. */
-    public static boolean areRecordedBy(KnownPrimary primary) {
-        String jobs = JobLabels.announcement(primary.labels());
-        return jobs.contains(SEPARATOR) || jobs.equals(JobLabels.UNLISTED);
-    }
 
     /**
      * Gives each job its record at the start of the term, so that no due time passes while a scheduler is busy.
@@ -78,14 +76,12 @@ public final class UnnamedJobs {
      * @param jobs the most important first
      * @param unrecorded jobs whose records end with the term
      * @param named jobs with a given name, whose records stay even if that has the separator
-     * @param mayHaveRunUntil runs that were due until then are not made up
      */
     public synchronized void begin(
             List<JobDefinition> jobs,
             List<JobDefinition> unrecorded,
             List<JobDefinition> named,
-            Instant now,
-            Instant mayHaveRunUntil) {
+            Instant now) {
         Checkpoints stored = membership.checkpoints(epoch);
         Map<String, String> changes = new HashMap<>();
         int freeBytes = USABLE_BYTES - jobs.size() * SharedRecords.BYTES_PER_JOB;
@@ -105,7 +101,7 @@ public final class UnnamedJobs {
         boolean hasRoom = freeBytes >= 0 && freeNames >= 0;
         int ownRecords = Math.min(MAX_OWN_RECORDS, Math.min(freeNames, freeBytes / RECORD_BYTES));
         for (JobDefinition job : jobs) {
-            JobRecord record = withZone(skipUntil(mayHaveRunUntil, job, recordOf(job, stored, now)), job, now);
+            JobRecord record = withZone(recordOf(job, stored, now), job, now);
             if (withOwnRecord.size() < ownRecords) {
                 withOwnRecord.add(job.name());
                 changes.put(job.checkpoint(), text(job, record, stored, now));
@@ -173,14 +169,6 @@ public final class UnnamedJobs {
                 : record;
     }
 
-    private JobRecord skipUntil(Instant end, JobDefinition job, JobRecord record) {
-        if (record.next() > end.getEpochSecond()) {
-            return record;
-        }
-        warnings.accept("Job " + job.name() + ": the runs from " + Instant.ofEpochSecond(record.next()) + " to " + end
-                + " are not made up, because a primary that keeps no record may have made them.");
-        return record.withNext(job.schedule().after(end.getEpochSecond())).withZone(JobRecord.ZoneMark.NONE);
-    }
 
     private static String text(JobDefinition job, JobRecord record, Checkpoints stored, Instant now) {
         String before = stored.get(job.checkpoint()).orElse("");
