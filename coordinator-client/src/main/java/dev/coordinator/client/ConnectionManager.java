@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import java.nio.file.Path;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
@@ -353,13 +354,12 @@ final class ConnectionManager implements ConnectionListener {
         /** Nodes and agents also listen for HTTP/1.1, and that address is easily mistaken for the one for gRPC. */
         private static String hint(Endpoint endpoint, String reason) {
             boolean isOtherProtocol = reason.contains(RequestFailure.NOT_HTTP_2) || reason.contains("http2 exception");
-            if (!(endpoint instanceof UnixEndpoint socket)) {
-                return isOtherProtocol ? ". If this is the HTTP port (7402 by default), use the gRPC port (7400)" : "";
-            }
-            return socket.path().endsWith("http.sock") || isOtherProtocol
-                    ? " (the Java client needs the agent's socket for gRPC, unix:"
-                            + socket.path().resolveSibling("api.sock") + ")"
-                    : "";
+            return switch (endpoint) {
+                case TcpEndpoint _ when isOtherProtocol -> ". If this is the HTTP port (7402 by default), use the gRPC port (7400)";
+                case UnixEndpoint(Path path) when isOtherProtocol || path.endsWith("http.sock") ->
+                    " (the Java client needs the agent's socket for gRPC, unix:" + path.resolveSibling("api.sock") + ")";
+                case TcpEndpoint _, UnixEndpoint _ -> "";
+            };
         }
 
         /** A coordinator can't serve a check-in at the moment. */

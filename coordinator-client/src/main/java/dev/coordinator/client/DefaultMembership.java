@@ -287,21 +287,26 @@ final class DefaultMembership
     @Override
     public void onFailure(long seq, RequestFailure requestFailure) {
         LOG.log(Level.DEBUG, "{0} seq={1} {2}", instanceIncarnation, seq, requestFailure);
-        if (requestFailure instanceof RequestFailure.RetryLater) {
-            connectionManager.checkInPostponed(requestFailure.message());
-        } else if (requestFailure instanceof RequestFailure.PermanentRejection
-                && !stateMachine.carriesWrite(seq) // The writer receives the rejection.
+        switch (requestFailure) {
+            case RequestFailure.RetryLater(String message, _) -> connectionManager.checkInPostponed(message);
+            case RequestFailure.PermanentRejection rejection -> warnOfRejection(seq, rejection.message());
+            case RequestFailure.Unreachable _, RequestFailure.UnknownHandle _ -> {}
+        }
+        apply(now -> stateMachine.handleFailure(now, seq, requestFailure));
+    }
+
+    private void warnOfRejection(long seq, String message) {
+        if (!stateMachine.carriesWrite(seq) // The writer receives the rejection.
                 && !isLeaving // A cluster that hasn't received a check-in yet doesn't know the instance.
-                && loggedRejections.add(OutageLog.withoutNumbers(requestFailure.message()))) {
+                && loggedRejections.add(OutageLog.withoutNumbers(message))) {
             LOG.log(
                     Level.WARNING,
                     "{0} check-ins are rejected, so this instance cannot become or stay primary: {1}. Check the"
                             + " names of the pool and the instance, and the permissions of this client (access rules,"
                             + " token, certificate)",
                     instanceIncarnation,
-                    requestFailure.message());
+                    message);
         }
-        apply(now -> stateMachine.handleFailure(now, seq, requestFailure));
     }
 
     @Override
@@ -867,13 +872,15 @@ final class DefaultMembership
     /** Comes before the new snapshot, so that a thread that sees the stop also finds its reason. */
     private void rememberStartAndStop(LeaseTime now, List<Effect> effects) {
         for (Effect effect : effects) {
-            if (effect instanceof Effect.StartApplication) {
-                workBeginNanos = now.earliestNanos();
-            } else if (effect instanceof Effect.StopApplication stop) {
-                latestStop = Optional.of(stop);
-                longStop = now.after(LONG_STOP);
-            } else if (effect instanceof Effect.ResumeApplication) {
-                latestStop = Optional.empty();
+            switch (effect) {
+                case Effect.StartApplication _ -> workBeginNanos = now.earliestNanos();
+                case Effect.StopApplication stop -> {
+                    latestStop = Optional.of(stop);
+                    longStop = now.after(LONG_STOP);
+                }
+                case Effect.ResumeApplication _ -> latestStop = Optional.empty();
+                case Effect.Send _, Effect.SwitchEndpoint _, Effect.WriteEnded _ -> {}
+                case Effect.Superseded _, Effect.NeverAccepted _, Effect.Ended _ -> {}
             }
         }
     }
@@ -896,67 +903,60 @@ final class DefaultMembership
 
     /** Notifies the application before it writes to the log, which may be slow. */
     private void perform(Effect effect) {
-        if (effect instanceof Effect.Send send) {
-            CheckInConnection connection = connectionManager.current();
-            latestConnection = Optional.of(connection);
-            MembershipRequest request = processDeclaration
-                    .map(declaration -> declaration.addTo(
-                            send.message(), host.isUnixSocket().test(connectionManager.endpoint())))
-                    .orElse(send.message());
-            if (request instanceof MembershipRequest.CheckInMessage checkIn) {
-                jobChannel.sent(checkIn.seq(), checkIn.reportedState().jobs());
+        switch (effect) {
+            case Effect.Send(MembershipRequest request) -> send(request);
+            case Effect.SwitchEndpoint(boolean timedOut) -> latestConnection.ifPresent(connection -> connectionManager.reportUnresponsive(connection, timedOut));
+            case Effect.StartApplication(Epoch epoch) -> {
+                listenerNotifier.notifyPrimary(epoch);
+                taskRunners.forEach(runner -> runner.start(epoch));
+                LOG.log(Level.INFO, "{0} epoch={1} primary", instanceIncarnation, epoch);
+                warnOfSkippedJobs(epoch);
             }
-            connection.send(instanceIncarnation, request, this);
-        } else if (effect instanceof Effect.SwitchEndpoint switchEndpoint) {
-            latestConnection.ifPresent(
-                    connection -> connectionManager.reportUnresponsive(connection, switchEndpoint.timedOut()));
-        } else if (effect instanceof Effect.StartApplication startApplication) {
-            listenerNotifier.notifyPrimary(startApplication.epoch());
-            taskRunners.forEach(runner -> runner.start(startApplication.epoch()));
-            LOG.log(Level.INFO, "{0} epoch={1} primary", instanceIncarnation, startApplication.epoch());
-            warnOfSkippedJobs(startApplication.epoch());
-        } else if (effect instanceof Effect.StopApplication stopApplication) {
-            stopApplication(stopApplication);
-            LOG.log(
-                    Level.INFO,
-                    "{0} epoch={1} no longer primary: {2}",
-                    instanceIncarnation,
-                    stopApplication.epoch(),
-                    stopApplication.reason());
-        } else if (effect instanceof Effect.ResumeApplication resumeApplication) {
-            LOG.log(
-                    Level.INFO,
-                    "{0} epoch={1} stays primary: the step-down was cancelled",
-                    instanceIncarnation,
-                    resumeApplication.epoch());
-            listenerNotifier.notifyPrimary(resumeApplication.epoch());
-            taskRunners.forEach(runner -> runner.resume(resumeApplication.epoch()));
-        } else if (effect instanceof Effect.Superseded superseded) {
-            isLeaving = true;
-            LOG.log(Level.WARNING, "{0} superseded by {1}", instanceIncarnation, superseded.successor());
-            listenerNotifier.notifySuperseded(superseded.successor());
-        } else if (effect instanceof Effect.NeverAccepted rejected) {
-            roleWait.end();
-            listenerNotifier.notifyRejected(rejected.message());
-            LOG.log(
-                    Level.ERROR,
-                    "{0} can never be accepted, and no longer checks in: {1}",
-                    instanceIncarnation,
-                    rejected.message());
-        } else if (effect instanceof Effect.WriteEnded writeEnded) {
-            endWrite(writeEnded.write(), writeEnded.failure());
-        } else if (effect instanceof Effect.Ended) {
-            pendingWrites.forEach(write -> endWrite(write, Optional.of(CheckpointException.notPrimary(write.epoch()))));
-            wake.ifPresent(timer -> timer.cancel(false));
-            onEnded.accept(this);
-            if (isLeaving) { // After an internal error, the application may not know yet that it must stop.
-                unlockWhenStopped();
+            case Effect.StopApplication stop -> {
+                stopApplication(stop);
+                LOG.log(Level.INFO, "{0} epoch={1} no longer primary: {2}", instanceIncarnation, stop.epoch(), stop.reason());
             }
-            roleWait.end();
-            termination.complete(null);
-        } else {
-            throw new IllegalStateException("unknown effect " + effect);
+            case Effect.ResumeApplication(Epoch epoch) -> {
+                LOG.log(Level.INFO, "{0} epoch={1} stays primary: the step-down was cancelled", instanceIncarnation, epoch);
+                listenerNotifier.notifyPrimary(epoch);
+                taskRunners.forEach(runner -> runner.resume(epoch));
+            }
+            case Effect.Superseded(Successor successor) -> {
+                isLeaving = true;
+                LOG.log(Level.WARNING, "{0} superseded by {1}", instanceIncarnation, successor);
+                listenerNotifier.notifySuperseded(successor);
+            }
+            case Effect.NeverAccepted(String message) -> {
+                roleWait.end();
+                listenerNotifier.notifyRejected(message);
+                LOG.log(Level.ERROR, "{0} can never be accepted, and no longer checks in: {1}", instanceIncarnation, message);
+            }
+            case Effect.WriteEnded(PendingWrite write, Optional<CheckpointException> failure) -> endWrite(write, failure);
+            case Effect.Ended _ -> end();
         }
+    }
+
+    private void send(MembershipRequest request) {
+        CheckInConnection connection = connectionManager.current();
+        latestConnection = Optional.of(connection);
+        MembershipRequest sent = processDeclaration
+                .map(declaration -> declaration.addTo(request, host.isUnixSocket().test(connectionManager.endpoint())))
+                .orElse(request);
+        if (sent instanceof MembershipRequest.CheckInMessage checkIn) {
+            jobChannel.sent(checkIn.seq(), checkIn.reportedState().jobs());
+        }
+        connection.send(instanceIncarnation, sent, this);
+    }
+
+    private void end() {
+        pendingWrites.forEach(write -> endWrite(write, Optional.of(CheckpointException.notPrimary(write.epoch()))));
+        wake.ifPresent(timer -> timer.cancel(false));
+        onEnded.accept(this);
+        if (isLeaving) { // After an internal error, the application may not know yet that it must stop.
+            unlockWhenStopped();
+        }
+        roleWait.end();
+        termination.complete(null);
     }
 
     private void stopApplication(Effect.StopApplication stopApplication) {

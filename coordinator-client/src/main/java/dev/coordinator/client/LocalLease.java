@@ -50,16 +50,11 @@ sealed interface LocalLease {
 
     /** What a check-in reports about this state. */
     default LeaseReport report() {
-        if (this instanceof HeldLease held) {
-            return new LeaseReport.Holding(held.epoch());
-        }
-        if (this instanceof Stopped stopped) {
-            return stopped.release() ? new LeaseReport.Released(stopped.epoch()) : new LeaseReport.NotHolding();
-        }
-        if (this instanceof NotHeld || this instanceof Stopping) {
-            return new LeaseReport.NotReported();
-        }
-        throw new IllegalStateException("unknown lease state " + this);
+        return switch (this) {
+            case HeldLease held -> new LeaseReport.Holding(held.epoch());
+            case Stopped(Epoch epoch, boolean release) -> release ? new LeaseReport.Released(epoch) : new LeaseReport.NotHolding();
+            case NotHeld _, Stopping _ -> new LeaseReport.NotReported();
+        };
     }
 
     /** What the application should do while the lease is held. */

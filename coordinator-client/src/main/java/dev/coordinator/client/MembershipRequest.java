@@ -57,7 +57,10 @@ sealed interface MembershipRequest {
 
         /** Whether responses to earlier requests must be ignored from now on. */
         default boolean voidsEarlierResponses() {
-            return this instanceof NotHolding || this instanceof Released;
+            return switch (this) {
+case NotHolding _, Released _ -> true;
+case NotReported _, Holding _ -> false;
+};
         }
     }
 }

@@ -1,5 +1,9 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.RequestFailure.Unreachable;
+import dev.coordinator.client.RequestFailure.PermanentRejection;
+import dev.coordinator.client.RequestFailure.RetryLater;
+import dev.coordinator.client.RequestFailure.UnknownHandle;
 import com.google.common.collect.Comparators;
 import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
@@ -144,7 +148,7 @@ final class MembershipStateMachine {
         expireLease(now);
         Optional<SentRequest> attempt = inFlightRequests.remove(seq);
         if (!ended && attempt.isPresent() && inFlightRequests.isLatest(seq) && checkInSchedule.isWaiting()) {
-            if (requestFailure instanceof RequestFailure.PermanentRejection rejection && writes.isCarriedBy(seq)) {
+            if (requestFailure instanceof PermanentRejection rejection && writes.isCarriedBy(seq)) {
                 writes.checkInRejected(rejection);
                 sendRequest(now);
             } else {
@@ -279,8 +283,11 @@ final class MembershipStateMachine {
     List<Effect> applicationStopped(LeaseTime now, long stop) {
         expireLease(now);
         if (stop == stopCount) {
-            stopsAfterWrites = localLease instanceof Stopping
-                    || (localLease instanceof HeldLease held && held.intent() != Intent.STAY);
+            stopsAfterWrites = switch (localLease) {
+                case HeldLease held -> held.intent() != Intent.STAY;
+                case Stopping _ -> true;
+                case NotHeld _, Stopped _ -> false;
+            };
         }
         return takeEffects(now);
     }
@@ -295,11 +302,11 @@ final class MembershipStateMachine {
             stopsAfterWrites = false;
             hasStopFailed = false;
             replacedLease = Optional.empty();
-            if (localLease instanceof HeldLease held) {
-                localLease = new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
-            } else if (localLease instanceof Stopping stopping) {
-                localLease = new Stopped(stopping.epoch(), false);
-            }
+            localLease = switch (localLease) {
+                case HeldLease held -> new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
+                case Stopping(Epoch epoch) -> new Stopped(epoch, false);
+                case NotHeld _, Stopped _ -> localLease;
+            };
             reportStop(now);
         }
     }
@@ -347,23 +354,11 @@ final class MembershipStateMachine {
     }
 
     MembershipSnapshot snapshot() {
-        return localLease instanceof HeldLease held
-                ? new MembershipSnapshot(
-                        Optional.of(held),
-                        status.withRole(held.intent() == Intent.STAY ? MemberRole.PRIMARY : MemberRole.DRAINING),
-                        proof.isRegistered(),
-                        signedToken,
-                        checkpoints,
-                        writableLease(),
-                        terms)
-                : new MembershipSnapshot(
-                        Optional.empty(),
-                        statusWithoutLease(),
-                        proof.isRegistered(),
-                        signedToken,
-                        checkpoints,
-                        writableLease(),
-                        terms);
+        Optional<HeldLease> held = localLease instanceof HeldLease lease ? Optional.of(lease) : Optional.empty();
+        MemberStatus shown = held.map(lease -> lease.intent() == Intent.STAY ? MemberRole.PRIMARY : MemberRole.DRAINING)
+                .map(status::withRole)
+                .orElseGet(this::statusWithoutLease);
+        return new MembershipSnapshot(held, shown, proof.isRegistered(), signedToken, checkpoints, writableLease(), terms);
     }
 
     /** The last response may still name this instance, whose lease has ended since. */
@@ -507,36 +502,33 @@ final class MembershipStateMachine {
     }
 
     private void applyFailure(LeaseTime now, SentRequest attempt, RequestFailure requestFailure) {
-        if (requestFailure instanceof RequestFailure.UnknownHandle && attempt.handle() != 0) {
-            handle = 0;
-            sendRequest(now);
-        } else if (leaving
-                && attempt.leaseReport().voidsEarlierResponses()
-                && (requestFailure instanceof RequestFailure.PermanentRejection
-                        || (requestFailure instanceof RequestFailure.Unreachable && !proof.isRegistered()))) {
-            terminate(); // There is nothing to leave.
-        } else if (requestFailure instanceof RequestFailure.PermanentRejection rejection
-                && rejection.invalidField()
-                && !proof.isRegistered()
-                && attempt.version() == version) {
-            invalid = true;
-            checkInSchedule.requestFailed(ClockDeadline.NEVER);
-            effects.add(new Effect.NeverAccepted(rejection.message()));
-        } else if (requestFailure instanceof RequestFailure.PermanentRejection) {
-            retryLater(now, REJECTED_RETRY_DELAY);
-            effects.add(new Effect.SwitchEndpoint(false));
-        } else if (requestFailure instanceof RequestFailure.Unreachable) {
-            boolean isFirst = checkInSchedule.failures() == 0;
-            retryLater(now, Duration.ZERO);
-            if (isFirst) {
-                spread(now).ifPresent(pause -> checkInSchedule.postpone(now.after(pause)));
+        boolean leavesWithoutLease = leaving && attempt.leaseReport().voidsEarlierResponses();
+        switch (requestFailure) {
+            case UnknownHandle _ when attempt.handle() != 0 -> {
+                handle = 0;
+                sendRequest(now);
             }
-        } else if (requestFailure instanceof RequestFailure.RetryLater postponed) {
-            retryOrSwitch(now, postponed.retryAfter());
-        } else if (requestFailure instanceof RequestFailure.UnknownHandle) {
-            retryOrSwitch(now, Duration.ZERO);
-        } else {
-            throw new IllegalStateException("unknown failure " + requestFailure);
+            case UnknownHandle _ -> retryOrSwitch(now, Duration.ZERO);
+            case RetryLater(_, Duration retryAfter) -> retryOrSwitch(now, retryAfter);
+            // In these two cases, there is nothing to leave.
+            case PermanentRejection _ when leavesWithoutLease -> terminate();
+            case Unreachable _ when leavesWithoutLease && !proof.isRegistered() -> terminate();
+            case PermanentRejection rejection when rejection.invalidField() && !proof.isRegistered() && attempt.version() == version -> {
+                invalid = true;
+                checkInSchedule.requestFailed(ClockDeadline.NEVER);
+                effects.add(new Effect.NeverAccepted(rejection.message()));
+            }
+            case PermanentRejection _ -> {
+                retryLater(now, REJECTED_RETRY_DELAY);
+                effects.add(new Effect.SwitchEndpoint(false));
+            }
+            case Unreachable _ -> {
+                boolean isFirst = checkInSchedule.failures() == 0;
+                retryLater(now, Duration.ZERO);
+                if (isFirst) {
+                    spread(now).ifPresent(pause -> checkInSchedule.postpone(now.after(pause)));
+                }
+            }
         }
     }
 
@@ -545,12 +537,12 @@ final class MembershipStateMachine {
         if (leaving || !proof.isRegistered()) {
             return Optional.empty();
         }
-        if (localLease instanceof HeldLease held) {
-            return Optional.of(backoffPolicy.holderSpread(checkInSchedule.interval(), now.remainingUntil(held.end())));
-        }
-        return localLease instanceof NotHeld
-                ? Optional.of(backoffPolicy.standbySpread(checkInSchedule.interval()))
-                : Optional.empty();
+        Duration interval = checkInSchedule.interval();
+        return switch (localLease) {
+            case HeldLease held -> Optional.of(backoffPolicy.holderSpread(interval, now.remainingUntil(held.end())));
+            case NotHeld _ -> Optional.of(backoffPolicy.standbySpread(interval));
+            case Stopping _, Stopped _ -> Optional.empty();
+        };
     }
 
     private void retryOrSwitch(LeaseTime now, Duration hint) {

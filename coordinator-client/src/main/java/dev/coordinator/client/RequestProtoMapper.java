@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.MembershipRequest.LeaveMessage;
+import dev.coordinator.client.MembershipRequest.CheckInMessage;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckpointWrite;
@@ -21,25 +23,30 @@ final class RequestProtoMapper {
      */
     static SessionRequest request(long id, InstanceIncarnation instanceIncarnation, MembershipRequest message) {
         SessionRequest.Builder request = SessionRequest.newBuilder().setId(id);
-        if (message instanceof MembershipRequest.LeaveMessage leave) {
-            return request.setLeave(leave(instanceIncarnation, leave)).build();
+        switch (message) {
+            case LeaveMessage leave -> request.setLeave(leave(instanceIncarnation, leave));
+            case CheckInMessage checkIn -> {
+                request.setTimeoutMs(Math.toIntExact(checkIn.timeout().toMillis()));
+                if (isRenewal(checkIn)) {
+                    request.setRenewal(renewal(checkIn));
+                } else {
+                    request.setCheckIn(checkIn(instanceIncarnation, checkIn));
+                }
+            }
         }
-        if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
-            throw new IllegalArgumentException("unknown request " + message);
-        }
-        request.setTimeoutMs(Math.toIntExact(checkIn.timeout().toMillis()));
-        boolean isRenewal = checkIn.handle() != 0
+        return request.build();
+    }
+
+    private static boolean isRenewal(CheckInMessage checkIn) {
+        return checkIn.handle() != 0
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()
                 && checkIn.write().isEmpty()
                 && checkIn.endsWith().isEmpty()
                 && !(checkIn.leaseReport() instanceof LeaseReport.Released);
-        return isRenewal
-                ? request.setRenewal(renewal(checkIn)).build()
-                : request.setCheckIn(checkIn(instanceIncarnation, checkIn)).build();
     }
 
-    static CheckInRequest checkIn(InstanceIncarnation instanceIncarnation, MembershipRequest.CheckInMessage checkIn) {
+    static CheckInRequest checkIn(InstanceIncarnation instanceIncarnation, CheckInMessage checkIn) {
         ReportedState reportedState = checkIn.reportedState();
         Member member = reportedState.member();
         CheckInRequest.Builder request = CheckInRequest.newBuilder()
@@ -76,7 +83,7 @@ final class RequestProtoMapper {
         return request.build();
     }
 
-    static LeaveRequest leave(InstanceIncarnation instanceIncarnation, MembershipRequest.LeaveMessage leave) {
+    static LeaveRequest leave(InstanceIncarnation instanceIncarnation, LeaveMessage leave) {
         LeaveRequest.Builder request = LeaveRequest.newBuilder()
                 .setPool(instanceIncarnation.pool())
                 .setInstanceId(instanceIncarnation.instanceId())
@@ -86,7 +93,7 @@ final class RequestProtoMapper {
         return request.build();
     }
 
-    private static Renewal renewal(MembershipRequest.CheckInMessage checkIn) {
+    private static Renewal renewal(CheckInMessage checkIn) {
         Renewal.Builder renewal = Renewal.newBuilder()
                 .setHandle(checkIn.handle())
                 .setSeq(checkIn.seq())
@@ -96,15 +103,11 @@ final class RequestProtoMapper {
     }
 
     private static OptionalLong holdingEpoch(LeaseReport report) {
-        if (report instanceof LeaseReport.Holding holding) {
-            return OptionalLong.of(holding.epoch().number());
-        } else if (report instanceof LeaseReport.Released released) {
-            return OptionalLong.of(released.epoch().number());
-        } else if (report instanceof LeaseReport.NotHolding) {
-            return OptionalLong.of(0);
-        } else if (report instanceof LeaseReport.NotReported) {
-            return OptionalLong.empty();
-        }
-        throw new IllegalArgumentException("unknown report " + report);
+        return switch (report) {
+            case LeaseReport.Holding(Epoch epoch) -> OptionalLong.of(epoch.number());
+            case LeaseReport.Released(Epoch epoch) -> OptionalLong.of(epoch.number());
+            case LeaseReport.NotHolding _ -> OptionalLong.of(0);
+            case LeaseReport.NotReported _ -> OptionalLong.empty();
+        };
     }
 }

@@ -38,17 +38,11 @@ final class UnaryConnection implements CheckInConnection {
             InstanceIncarnation instanceIncarnation, MembershipRequest message, ResponseHandler responseHandler) {
         LeaseServiceGrpc.LeaseServiceStub call = stub.withDeadlineAfter(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         long seq = message.seq();
-        if (message instanceof MembershipRequest.CheckInMessage checkIn) {
-            call.checkIn(
-                    RequestProtoMapper.checkIn(instanceIncarnation, checkIn),
-                    new UnaryObserver<CheckInResponse>(
-                            response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
-        } else if (message instanceof MembershipRequest.LeaveMessage leave) {
-            call.leave(
-                    RequestProtoMapper.leave(instanceIncarnation, leave),
-                    new UnaryObserver<LeaveResponse>(response -> responseHandler.onLeft(seq), seq, responseHandler));
-        } else {
-            throw new IllegalArgumentException("unknown request " + message);
+        switch (message) {
+            case MembershipRequest.CheckInMessage checkIn -> call.checkIn(RequestProtoMapper.checkIn(instanceIncarnation, checkIn),
+                    new UnaryObserver<>(response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
+            case MembershipRequest.LeaveMessage leave -> call.leave(RequestProtoMapper.leave(instanceIncarnation, leave),
+                    new UnaryObserver<>(_ -> responseHandler.onLeft(seq), seq, responseHandler));
         }
     }
 

@@ -56,26 +56,18 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
 
     /** Empty for an executor that only passes its tasks on. */
     private Optional<LongPredicate> watch(Executor executor) {
-        if (executor instanceof ThreadPoolTaskExecutor pool) {
+        return switch (executor) {
             // No decorator: the queue and the handler of rejections must get the tasks as they are.
-            return Optional.of(
-                    countTasks(() -> taskCount(pool), () -> pool.getActiveCount() > 0, () -> pool.getQueueSize() > 0));
-        } else if (executor instanceof SimpleAsyncTaskExecutor threads) {
-            return Optional.of(watchTasks(threads));
-        } else if (executor instanceof ThreadPoolTaskScheduler pool) {
-            return Optional.of(mark -> pool.getActiveCount() > 0);
-        } else if (executor instanceof ThreadPoolExecutor pool) {
-            boolean queuesDueTasks = !(pool instanceof ScheduledThreadPoolExecutor);
-            return Optional.of(countTasks(
-                    pool::getTaskCount,
-                    () -> pool.getActiveCount() > 0,
-                    () -> queuesDueTasks && !pool.getQueue().isEmpty()));
-        } else if (executor instanceof ForkJoinPool pool) {
-            return Optional.of(mark -> !pool.isQuiescent());
-        } else if (executor instanceof ExecutorService service) {
-            return Optional.of(mark -> !service.isTerminated());
-        }
-        return Optional.empty();
+            case ThreadPoolTaskExecutor pool -> Optional.of(countTasks(() -> taskCount(pool), () -> pool.getActiveCount() > 0, () -> pool.getQueueSize() > 0));
+            case SimpleAsyncTaskExecutor threads -> Optional.of(watchTasks(threads));
+            case ThreadPoolTaskScheduler pool -> Optional.of(_ -> pool.getActiveCount() > 0);
+            // Its queue also has tasks that aren't due.
+            case ScheduledThreadPoolExecutor pool -> Optional.of(countTasks(pool::getTaskCount, () -> pool.getActiveCount() > 0, () -> false));
+            case ThreadPoolExecutor pool -> Optional.of(countTasks(pool::getTaskCount, () -> pool.getActiveCount() > 0, () -> !pool.getQueue().isEmpty()));
+            case ForkJoinPool pool -> Optional.of(_ -> !pool.isQuiescent());
+            case ExecutorService service -> Optional.of(_ -> !service.isTerminated());
+            default -> Optional.empty();
+        };
     }
 
     private LongPredicate countTasks(LongSupplier taskCount, BooleanSupplier isActive, BooleanSupplier hasQueue) {

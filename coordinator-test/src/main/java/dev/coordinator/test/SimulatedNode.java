@@ -182,12 +182,11 @@ final class SimulatedNode {
                 Message decided = message.hasLeave()
                         ? leave(message.getLeave())
                         : checkIn(message.getCheckIn(), process, Optional.of(responses));
-                if (decided instanceof CheckInResponse checkedIn) {
-                    response.setCheckIn(checkedIn);
-                } else if (decided instanceof LeaveResponse left) {
-                    response.setLeave(left);
-                } else {
-                    response.setError((Status) decided);
+                switch (decided) {
+                    case CheckInResponse checkedIn -> response.setCheckIn(checkedIn);
+                    case LeaveResponse left -> response.setLeave(left);
+                    case Status error -> response.setError(error);
+                    default -> throw new IllegalStateException("no response: " + decided);
                 }
                 responses.received(response.build().toByteArray());
             }

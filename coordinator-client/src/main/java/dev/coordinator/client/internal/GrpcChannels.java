@@ -107,14 +107,10 @@ public final class GrpcChannels {
      */
     public static NettyChannelBuilder builder(
             Endpoint endpoint, Supplier<ChannelCredentials> credentials, Optional<ClientInterceptor> token) {
-        NettyChannelBuilder builder;
-        if (endpoint instanceof TcpEndpoint tcp) {
-            builder = tcpBuilder(tcp, credentials.get());
-        } else if (endpoint instanceof UnixEndpoint unix) {
-            builder = unixBuilder(unix);
-        } else {
-            throw new IllegalArgumentException("unknown endpoint " + endpoint);
-        }
+        NettyChannelBuilder builder = switch (endpoint) {
+            case TcpEndpoint tcp -> tcpBuilder(tcp, credentials.get());
+            case UnixEndpoint unix -> unixBuilder(unix);
+        };
         return builder.directExecutor()
                 .disableRetry()
                 .keepAliveTime(10, TimeUnit.SECONDS)

@@ -40,15 +40,11 @@ public final class TextFiles {
 
     /** Describes why a file can't be used. The messages of most file system exceptions only name the file. */
     public static String reason(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            return "no such file or directory";
-        }
-        if (failure instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        if (failure instanceof FileSystemException system && system.getReason() != null) {
-            return system.getReason();
-        }
-        return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        return switch (failure) {
+            case NoSuchFileException _ -> "no such file or directory";
+            case AccessDeniedException _ -> "permission denied";
+            case FileSystemException system when system.getReason() != null -> system.getReason();
+            default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        };
     }
 }

@@ -23,7 +23,7 @@ public final class TlsErrorMessages {
     private static final String CLOSED_HINT =
             "closed the connection without a response; does it require TLS, or has it stopped?";
 
-    /** Precedes the name of an alert. Newer versions of Java put more text before it. */
+    /** Precedes the name of an alert. Java puts more text before it. */
     private static final String ALERT_RECEIVED = "Received fatal alert: ";
 
     private static final Map<String, String> ALERTS = Map.of(
@@ -73,41 +73,23 @@ public final class TlsErrorMessages {
 
     private static Optional<String> explain(Throwable cause) {
         String message = String.valueOf(cause.getMessage());
-        if (cause instanceof NotSslRecordException) {
-            return Optional.of("uses plaintext, not TLS");
-        }
-        if (cause instanceof CertificateExpiredException) {
-            return Optional.of("its certificate has expired (" + message + ")");
-        }
-        if (cause instanceof CertificateNotYetValidException) {
-            return Optional.of("its certificate is not valid yet (" + message + "); check the clocks");
-        }
-        if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
-            return Optional.of("its certificate is not issued by a trusted authority; check the CA file");
-        }
-        if (cause instanceof CertificateException && (message.startsWith("No ") || message.contains("IP address"))) {
-            return Optional.of("its certificate is for another host (" + message + ")");
-        }
-        if (cause instanceof SSLException) {
-            return alert(message).or(() -> handshake(cause, message));
-        }
-        if (message.startsWith("Failed ALPN negotiation")) {
-            return Optional.of("uses TLS, but is not the gRPC port of a coordinator");
-        }
-        return message.contains(ALERT_IN_PLAINTEXT) ? Optional.of("uses TLS, not plaintext") : Optional.empty();
+        return Optional.ofNullable(switch (cause) {
+            case NotSslRecordException _ -> "uses plaintext, not TLS";
+            case CertificateExpiredException _ -> "its certificate has expired (" + message + ")";
+            case CertificateNotYetValidException _ -> "its certificate is not valid yet (" + message + "); check the clocks";
+            case CertPathBuilderException _, CertPathValidatorException _ -> "its certificate is not issued by a trusted authority; check the CA file";
+            case CertificateException _ when message.startsWith("No ") || message.contains("IP address") -> "its certificate is for another host (" + message + ")";
+            case SSLException _ when message.contains(ALERT_RECEIVED) -> explainAlert(message);
+            case SSLHandshakeException _ -> "the TLS handshake failed: " + message;
+            case SSLException _ -> null;
+            case Throwable _ when message.startsWith("Failed ALPN negotiation") -> "uses TLS, but is not the gRPC port of a coordinator";
+            case Throwable _ when message.contains(ALERT_IN_PLAINTEXT) -> "uses TLS, not plaintext";
+            default -> null;
+        });
     }
 
-    private static Optional<String> alert(String message) {
-        int start = message.indexOf(ALERT_RECEIVED);
-        return start >= 0
-                ? Optional.ofNullable(ALERTS.get(message.substring(start + ALERT_RECEIVED.length())))
-                        .or(() -> Optional.of("aborted the TLS handshake: " + message))
-                : Optional.empty();
-    }
-
-    private static Optional<String> handshake(Throwable cause, String message) {
-        return cause instanceof SSLHandshakeException
-                ? Optional.of("the TLS handshake failed: " + message)
-                : Optional.empty();
+    private static String explainAlert(String message) {
+        String name = message.substring(message.indexOf(ALERT_RECEIVED) + ALERT_RECEIVED.length());
+        return ALERTS.getOrDefault(name, "aborted the TLS handshake: " + message);
     }
 }

@@ -24,11 +24,10 @@ public final class JobAnnouncement {
     }
 
     private static AnnouncedSchedule schedule(JobDefinition job) {
-        if (job.schedule() instanceof JobSchedule.LocalTimes times) {
-            return new AnnouncedSchedule(job.scheduleText(), name(times.zone()));
-        }
-        JobSchedule.FixedDelay fixed = (JobSchedule.FixedDelay) job.schedule();
-        return new AnnouncedSchedule(fixed.delay().toSeconds() + "s after each run", "");
+        return switch (job.schedule()) {
+            case JobSchedule.LocalTimes times -> new AnnouncedSchedule(job.scheduleText(), name(times.zone()));
+            case JobSchedule.FixedDelay fixed -> new AnnouncedSchedule(fixed.delay().toSeconds() + "s after each run", "");
+        };
     }
 
     /** Hosts have many names for UTC. */
