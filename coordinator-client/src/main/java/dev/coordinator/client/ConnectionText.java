@@ -64,10 +64,8 @@ final class ConnectionText {
     /** Returns the value of the first line with this key, without a comment after it; empty if there is none, or it has no value. */
     Optional<String> value(String key) {
         Matcher line = Pattern.compile("(?m)^\\h*" + key + "\\h*=(.*)$").matcher(text);
-        return line.find()
-                ? Optional.of(unquoted(line.group(1).replaceFirst("(?<=\\S)\\h+#.*", "")))
-                        .filter(value -> !value.isEmpty())
-                : Optional.empty();
+        String value = line.find() ? unquoted(line.group(1).replaceFirst("(?<=\\S)\\h+#.*", "")) : "";
+return value.isEmpty() ? Optional.empty() : Optional.of(value);
     }
 
     /** Returns the certificates in PEM format. */

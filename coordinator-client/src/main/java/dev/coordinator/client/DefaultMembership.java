@@ -108,7 +108,7 @@ final class DefaultMembership
 
     private volatile MembershipSnapshot snapshot = MembershipSnapshot.INITIAL;
     private volatile ReportedState reportedState;
-    private volatile String leaseTtlNotice = "";
+    private volatile Optional<String> leaseTtlNotice = Optional.empty();
     /** Kinds of rejections that were logged since the last response. */
     private final Set<String> loggedRejections = new HashSet<>();
 
@@ -246,7 +246,7 @@ final class DefaultMembership
         }
         String notice = response.getLeaseTtlNotice();
         if (!notice.isEmpty() && loggedNotices.size() < MAX_NOTICES && loggedNotices.add(notice)) {
-            leaseTtlNotice = notice;
+            leaseTtlNotice = Optional.of(notice);
             LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceIncarnation, notice);
         }
         // The numbers in the notice keep changing, so it is logged only when it begins.
@@ -471,7 +471,7 @@ final class DefaultMembership
 
     @Override
     public Optional<String> leaseTtlNotice() {
-        return Optional.of(leaseTtlNotice).filter(notice -> !notice.isEmpty());
+        return leaseTtlNotice;
     }
 
     @Override
@@ -766,14 +766,9 @@ final class DefaultMembership
     private void warnOfLongStop(LeaseTime now) {
         if (now.isPast(longStop)) {
             longStop = ClockDeadline.NEVER;
-            latestStop
-                    .filter(stop -> !applicationStopped.isDone())
-                    .ifPresent(stop -> LOG.log(
-                            Level.WARNING,
-                            "{0} epoch={1} has had to stop for 10 s, but waits for {2}",
-                            instanceIncarnation,
-                            stop.epoch(),
-                            unfinishedWork()));
+            if (!applicationStopped.isDone()) {
+latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to stop for 10 s, but waits for {2}", instanceIncarnation, stop.epoch(), unfinishedWork()));
+}
         }
     }
 

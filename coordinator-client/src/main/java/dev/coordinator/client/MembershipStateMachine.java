@@ -667,13 +667,11 @@ final class MembershipStateMachine {
             return Optional.empty();
         }
         long epoch = stopped.epoch().number();
-        return Optional.of(reportedState.work().getFailure())
-                .filter(failure -> failure.getEpoch() == epoch)
-                .or(() -> restReason()
-                        .map(reason -> WorkFailure.newBuilder()
-                                .setEpoch(epoch)
-                                .setReason(reason)
-                                .build()));
+        WorkFailure reported = reportedState.work().getFailure();
+        if (reported.getEpoch() == epoch) {
+            return Optional.of(reported);
+        }
+        return restReason().map(reason -> WorkFailure.newBuilder().setEpoch(epoch).setReason(reason).build());
     }
 
     private Duration attemptTimeout(LeaseTime now) {

@@ -75,7 +75,10 @@ final class StreamConnection implements CheckInConnection {
                     response.getNudge().getPool(), response.getNudge().getInstanceId());
             return;
         }
-        Optional.ofNullable(awaited.remove(response.getId())).ifPresent(sent -> {
+        AwaitedResponse sent = awaited.remove(response.getId());
+if (sent == null) {
+return;
+}
             hasResponded = true;
             listener.responseReceived(this);
             switch (response.getMessageCase()) {
@@ -84,9 +87,7 @@ final class StreamConnection implements CheckInConnection {
                 case ERROR -> sent.responseHandler.onFailure(sent.seq, RequestFailure.of(response.getError()));
                 case NUDGE, MESSAGE_NOT_SET ->
                     sent.responseHandler.onFailure(
-                            sent.seq, new RequestFailure.Unreachable("unknown kind of response"));
-            }
-        });
+                            sent.seq, new RequestFailure.Unreachable("unknown kind of response")); }
     }
 
     private void fail(FailureKind failureKind, String reason) {

@@ -143,8 +143,7 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
      */
     void leave() {
         runs.finish(() -> false, false);
-        Optional<ApplicationTerm> interrupted = term.filter(any -> runs.hasInterrupted());
-        if (interrupted.isEmpty()) {
+        Optional<ApplicationTerm> interrupted = term; if (interrupted.isEmpty() || !runs.hasInterrupted()) {
             close();
             return;
         }

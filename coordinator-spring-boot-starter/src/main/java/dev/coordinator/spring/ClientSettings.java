@@ -130,13 +130,14 @@ final class ClientSettings {
         return mustStay ? place : place + "-" + UUID.randomUUID().toString().substring(0, 6);
     }
 
-    private static Optional<String> text(String setting) {
-        return Optional.of(setting).filter(value -> !value.isEmpty());
+    /** Returns the text of a setting; empty if it isn't set. */
+static Optional<String> text(String setting) {
+        return setting.isEmpty() ? Optional.empty() : Optional.of(setting);
     }
 
     private static String host() {
         Optional<String> named = Stream.of("HOSTNAME", "COMPUTERNAME")
-                .flatMap(variable -> Optional.ofNullable(System.getenv(variable)).stream())
+                .flatMap(variable -> Stream.ofNullable(System.getenv(variable)))
                 .filter(name -> !name.isEmpty())
                 .findFirst();
         return named.orElseGet(() -> {

@@ -44,7 +44,7 @@ final class DurationLimit {
         }
         isExceeded = true;
         // Without a cluster, no other instance could take over.
-        veto = pool.joined().filter(membership -> !pool.isLocal()).map(ElectionVeto::of);
+        veto = pool.isLocal() ? Optional.empty() : pool.joined().map(ElectionVeto::of);
         veto.ifPresent(own -> {
             pool.runs().noteInterrupt(calls.get(0));
             own.setVeto(Optional.of(reason));

@@ -207,10 +207,9 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
             }
             Environment environment = factory.orElseThrow().getBean(Environment.class);
             List<Class<?>> parameters = List.of(method.getParameterTypes());
-            return Optional.of(MethodSettings.of(method, AopProxyUtils.ultimateTargetClass(bean), environment))
-                    .filter(settings -> (settings.hasCron() || settings.recording() == Recording.NAMED)
-                            ? MethodSettings.hasParametersOfJob(method)
-                            : (parameters.isEmpty() || parameters.equals(List.of(Epoch.class))));
+            MethodSettings settings = MethodSettings.of(method, AopProxyUtils.ultimateTargetClass(bean), environment);
+boolean hasValidParameters = settings.hasCron() || settings.recording() == Recording.NAMED ? MethodSettings.hasParametersOfJob(method) : parameters.isEmpty() || parameters.equals(List.of(Epoch.class));
+return hasValidParameters ? Optional.of(settings) : Optional.empty();
         }
 
         @Override

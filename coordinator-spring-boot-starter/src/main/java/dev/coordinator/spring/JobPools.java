@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import java.util.Objects;
 import dev.coordinator.client.Member;
 import dev.coordinator.time.Time;
 import java.util.ArrayList;
@@ -76,9 +77,8 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
 
     /** @param pool empty for that of the application */
     ApplicationMembership get(Optional<String> pool) {
-        return pool.filter(name -> !name.equals(application.name()))
-                .map(name -> Optional.ofNullable(others.get(name)).orElseGet(() -> add(name)))
-                .orElse(application);
+        String name = pool.orElse(application.name());
+return name.equals(application.name()) ? application : Objects.requireNonNullElseGet(others.get(name), () -> add(name));
     }
 
     /** Joins at once if the application runs: the type of a lazy bean may be unknown at the start. */
@@ -104,9 +104,9 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
 
     /** Without a cluster, no other instance could take over. */
     private void declare(ApplicationMembership pool) {
-        pool.joined()
-                .filter(membership -> !pool.isLocal())
-                .ifPresent(membership -> unelectable.ifPresentOrElse(membership::unelectable, membership::electable));
+        if (!pool.isLocal()) {
+pool.joined().ifPresent(membership -> unelectable.ifPresentOrElse(membership::unelectable, membership::electable));
+}
     }
 
     /** The last phase to start and the first one to stop: the lease is handed over while the web server still works. */

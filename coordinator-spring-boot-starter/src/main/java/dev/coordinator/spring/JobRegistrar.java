@@ -45,7 +45,10 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     /** Spring calls this when the scheduler is known, before it passes the tasks on. */
     @Override
     public void afterPropertiesSet() {
-        Optional.ofNullable(getScheduler()).map(TickScheduler::new).ifPresent(this::setTaskScheduler);
+        TaskScheduler scheduler = getScheduler();
+if (scheduler != null) {
+setTaskScheduler(new TickScheduler(scheduler));
+}
         super.afterPropertiesSet();
     }
 

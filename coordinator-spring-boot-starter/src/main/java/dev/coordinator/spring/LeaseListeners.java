@@ -106,9 +106,12 @@ final class LeaseListeners implements EventListenerFactory, Ordered, SmartInitia
                             ResolvableType.forClassWithGenerics(ApplicationListener.class, event), false, false))
                     .flatMap(name -> Stream.ofNullable(context.getType(name)))
                     .map(ClassUtils::getUserClass)
-                    .forEach(type -> Optional.ofNullable(ClassUtils.getMethodIfAvailable(
-                                    type, "onApplicationEvent", PayloadApplicationEvent.class))
-                            .ifPresent(method -> check(method, type, payload == LeaseLostEvent.class)));
+                    .forEach(type -> {
+Method method = ClassUtils.getMethodIfAvailable(type, "onApplicationEvent", PayloadApplicationEvent.class);
+if (method != null) {
+check(method, type, payload == LeaseLostEvent.class);
+}
+});
         }
     }
 

@@ -161,8 +161,7 @@ record MethodSettings(
     }
 
     private static Optional<String> resolve(String attribute, Environment environment) {
-        return Optional.of(environment.resolveRequiredPlaceholders(attribute).strip())
-                .filter(text -> !text.isEmpty());
+        return ClientSettings.text(environment.resolveRequiredPlaceholders(attribute).strip());
     }
 
     private static Duration duration(String attribute, String text, Duration shortest, String shortestText) {

@@ -133,7 +133,7 @@ final class PoolRecords {
 
     /** Returns the membership that has the record of a job without a given name; empty if the job must wait. */
     synchronized Optional<Membership> recordsOf(JobDefinition job, Epoch epoch) {
-        return unnamed.filter(any -> term.equals(Optional.of(epoch))).flatMap(records -> records.membershipFor(job));
+        return term.equals(Optional.of(epoch)) ? unnamed.flatMap(records -> records.membershipFor(job)) : Optional.empty();
     }
 
     /**

@@ -361,9 +361,10 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                         .toClass()
             };
         }
-        return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class))
-                .map(EventListener::classes)
-                .map(classes -> classes.length == 0 ? method.getParameterTypes() : classes)
-                .orElseGet(() -> new Class<?>[0]);
+        EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
+if (listener == null) {
+return new Class<?>[0];
+}
+return listener.classes().length == 0 ? method.getParameterTypes() : listener.classes();
     }
 }

@@ -108,7 +108,7 @@ final class PrimaryRuns implements CurrentEpoch {
 
     /** Begins runs from now on, unless a stop has come first. */
     synchronized boolean admit(Epoch epoch, BooleanSupplier mayStart) {
-        setAdmitted(Optional.of(epoch).filter(any -> mayStart.getAsBoolean()));
+        setAdmitted(mayStart.getAsBoolean() ? Optional.of(epoch) : Optional.empty());
         return admitted.isPresent();
     }
 
@@ -190,7 +190,8 @@ final class PrimaryRuns implements CurrentEpoch {
         begun = Optional.empty();
         awaitWhile(() -> {
             boolean isOverdue = isRelease && time.since(sinceNanos).compareTo(stopTimeout) >= 0;
-            setAdmitted(before.filter(epoch -> !isOverdue && isCancelled.getAsBoolean() && mayFinish()));
+            boolean keepsAdmitting = before.isPresent() && !isOverdue && isCancelled.getAsBoolean() && mayFinish();
+setAdmitted(keepsAdmitting ? before : Optional.empty());
             return admitted.isPresent() || (!isOverdue && mayFinish());
         });
         for (JobCall run : runsToAwait()) {

@@ -105,9 +105,7 @@ final class SelfCalls {
     private boolean isHelper(String key) {
         return callees.entrySet().stream()
                 .filter(caller -> !caller.getKey().equals(key))
-                .filter(caller -> Optional.ofNullable(methods.get(caller.getKey()))
-                        .filter(Method::isBridge)
-                        .isEmpty())
+                .filter(caller -> !(methods.get(caller.getKey()) instanceof Method method && method.isBridge()))
                 .anyMatch(caller -> caller.getValue().contains(key));
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.test;
 
+import dev.coordinator.v1.WorkFailure;
 import com.google.protobuf.Any;
 import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
@@ -59,14 +60,17 @@ final class CheckInMapper {
                 request.hasHoldingEpoch() ? ReportedEpoch.of(request.getHoldingEpoch()) : ReportedEpoch.UNSPECIFIED,
                 request.getRelease(),
                 true,
-                Optional.of(request.getCheckpointWrite())
-                        .filter(write -> request.hasCheckpointWrite())
-                        .map(write -> new CheckpointWrite(write.getEpoch(), write.getValuesMap())),
+                write(request),
                 0,
                 ReportedJobs.NONE);
     }
 
-    static Command command(LeaveRequest request) {
+    private static Optional<CheckpointWrite> write(CheckInRequest request) {
+var write = request.getCheckpointWrite();
+return request.hasCheckpointWrite() ? Optional.of(new CheckpointWrite(write.getEpoch(), write.getValuesMap())) : Optional.empty();
+}
+
+static Command command(LeaveRequest request) {
         return new Command.Leave(
                 new PoolName(request.getPool()),
                 InstanceId.of(request.getInstanceId()),
@@ -77,9 +81,8 @@ final class CheckInMapper {
     }
 
     private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {
-        return Optional.of(work.getFailure())
-                .filter(failure -> work.hasFailure())
-                .map(failure -> new WorkFacts.TermFailure(failure.getEpoch(), failure.getReason()));
+        WorkFailure failure = work.getFailure();
+return work.hasFailure() ? Optional.of(new WorkFacts.TermFailure(failure.getEpoch(), failure.getReason())) : Optional.empty();
     }
 
     static CheckInResponse response(CommandResult.CheckInResult result, long nextCheckInMillis) {

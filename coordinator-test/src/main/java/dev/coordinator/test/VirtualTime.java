@@ -82,9 +82,8 @@ final class VirtualTime {
 
     private Optional<ScheduledAction> poll(long latest) {
         synchronized (events) {
-            return Optional.ofNullable(events.peek())
-                    .filter(event -> event.nanos() <= latest)
-                    .map(event -> events.remove());
+            boolean isDue = !events.isEmpty() && events.element().nanos() <= latest;
+return isDue ? Optional.of(events.remove()) : Optional.empty();
         }
     }
 }

@@ -41,7 +41,8 @@ public record KernelFiles(Path bootIdFile, Path mountTable) {
     /** Returns the random id that Linux draws at each boot; empty if this system shows none. */
     public Optional<String> bootId() {
         try {
-            return Optional.of(Files.readString(bootIdFile).strip()).filter(id -> !id.isEmpty());
+            String id = Files.readString(bootIdFile).strip();
+return id.isEmpty() ? Optional.empty() : Optional.of(id);
         } catch (IOException e) {
             return Optional.empty();
         }

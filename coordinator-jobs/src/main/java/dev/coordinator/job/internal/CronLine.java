@@ -100,9 +100,12 @@ public final class CronLine {
         if (nickname.equals("@reboot")) {
             throw new NeverDueException("a job that several hosts share has no reboot; leave this one to cron");
         }
-        return Optional.ofNullable(NICKNAMES.get(nickname))
-                .orElseThrow(() -> new IllegalArgumentException("the names are @hourly, @daily, @midnight, @weekly,"
-                        + " @monthly, @yearly and @annually. For every five minutes, write '*/5 * * * *'"));
+        String fields = NICKNAMES.get(nickname);
+if (fields == null) {
+throw new IllegalArgumentException("the names are @hourly, @daily, @midnight, @weekly,"
+ + " @monthly, @yearly and @annually. For every five minutes, write '*/5 * * * *'");
+}
+return fields;
     }
 
     private Optional<LocalDateTime> next(LocalDateTime after) {

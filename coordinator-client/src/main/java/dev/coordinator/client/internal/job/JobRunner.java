@@ -232,8 +232,11 @@ public final class JobRunner {
         if (step.isPresent()) {
             return commitStep(membership, epoch, step.get(), stored.orElse(""), now.getEpochSecond());
         }
-        idleIn = Optional.of(epoch).filter(any -> !hasChanged);
-        return hasChanged ? shrinkHistory(membership, epoch, stored.orElseThrow()) : NO_WRITE;
+        if (hasChanged) {
+return shrinkHistory(membership, epoch, stored.orElseThrow());
+}
+idleIn = Optional.of(epoch);
+return NO_WRITE;
     }
 
     /** Whether {@link #advance} can wait until the next due time. This is much cheaper than that call. */

@@ -1,5 +1,6 @@
 package dev.coordinator.client.internal.job;
 
+import java.util.Objects;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
@@ -130,7 +131,7 @@ final class SharedRecords {
     private synchronized CompletableFuture<Void> write(JobDefinition job, Map<String, String> values) {
         Map<String, String> sent = new HashMap<>(values);
         String before = recordOf(job).orElse("");
-        put(job, Optional.ofNullable(sent.remove(job.checkpoint())).orElse(before));
+        put(job, Objects.requireNonNullElse(sent.remove(job.checkpoint()), before));
         if (isStored) {
             sent.put(CHECKPOINT, text());
         }

@@ -127,9 +127,10 @@ public final class UnnamedJobs {
     /** The deployment that renames a method may have cut its run off, or fallen on its due time. */
     private void reportRemovedJobs(List<JobDefinition> jobs, Checkpoints stored, Set<String> records, Instant now) {
         for (String name : records) {
-            stored.get(name)
-                    .filter(text ->
-                            jobs.stream().noneMatch(job -> job.checkpoint().equals(name)))
+            if (jobs.stream().anyMatch(job -> job.checkpoint().equals(name))) {
+continue;
+}
+stored.get(name)
                     .flatMap(JobRecord::parse)
                     .map(record -> record.run().result() == RunResult.RUNNING
                             ? record.run().due()
@@ -149,13 +150,8 @@ public final class UnnamedJobs {
 
     /** A shared record doesn't show whether it is from a backup, so none is used after a restore. */
     private JobRecord recordOf(JobDefinition job, Checkpoints stored, Instant now) {
-        return stored.get(job.checkpoint())
-                .flatMap(JobRecord::parse)
-                .or(() -> stored.get(SharedRecords.CHECKPOINT)
-                        .filter(text -> !stored.mayBeOld())
-                        .flatMap(text -> SharedRecords.find(job, text))
-                        .map(record -> record.withEpoch(epoch.number())))
-                .orElseGet(() -> first(job, now));
+        String sharedText = stored.mayBeOld() ? "" : stored.get(SharedRecords.CHECKPOINT).orElse("");
+return stored.get(job.checkpoint()).flatMap(JobRecord::parse).or(() -> SharedRecords.find(job, sharedText).map(record -> record.withEpoch(epoch.number()))).orElseGet(() -> first(job, now));
     }
 
     private JobRecord first(JobDefinition job, Instant now) {
