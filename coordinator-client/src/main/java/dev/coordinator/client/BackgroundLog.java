@@ -22,11 +22,7 @@ final class BackgroundLog {
             10,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING),
-            job -> {
-                Thread thread = new Thread(job, "coordinator-log");
-                thread.setDaemon(true);
-                return thread;
-            },
+            Thread.ofPlatform().name("coordinator-log").daemon().factory(),
             new ThreadPoolExecutor.DiscardPolicy());
 
     static {

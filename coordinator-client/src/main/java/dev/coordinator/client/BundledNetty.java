@@ -20,16 +20,10 @@ final class BundledNetty {
 
     /** Call it before Netty is loaded, which would add a permanent listener to Java's Flight Recorder. */
     static void configure() {
-        try {
-            if (IS_BUNDLED && System.getProperty(JFR_ENABLED) == null) {
-                System.setProperty(JFR_ENABLED, "false");
-            }
-            if (IS_BUNDLED && System.getProperty(MACHINE_ID) == null) {
-                System.setProperty(MACHINE_ID, "00:00:00:00:00:01");
-            }
-        } catch (SecurityException forbidden) {
-            // The client works all the same.
-        }
+        if (IS_BUNDLED) {
+System.getProperties().putIfAbsent(JFR_ENABLED, "false");
+System.getProperties().putIfAbsent(MACHINE_ID, "00:00:00:00:00:01");
+}
     }
 
     /** Removes what Netty has stored in the current thread, which may outlive the application. */

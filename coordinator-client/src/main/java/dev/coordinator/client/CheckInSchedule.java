@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import java.time.Duration;
@@ -35,8 +36,7 @@ final class CheckInSchedule {
      * that the network is fast.
      */
     void responseReceived(LeaseTime now, Duration next) {
-        Duration half = interval.dividedBy(2);
-        interval = next.compareTo(half) > 0 ? next : half;
+        interval = Comparators.max(next, interval.dividedBy(2));
         failures = 0;
         finishRequest(now.after(next));
     }
@@ -44,7 +44,7 @@ final class CheckInSchedule {
     /** Records how long a response took, also a late one. Each further response takes a quarter off a slow one. */
     void recordResponseTime(Duration took) {
         Duration fading = slowResponse.minus(slowResponse.dividedBy(4));
-        Duration slowest = took.compareTo(fading) > 0 ? took : fading;
+        Duration slowest = Comparators.max(took, fading);
         slowResponse = slowest.compareTo(SLOW_RESPONSE) > 0 ? slowest : Duration.ZERO;
     }
 
@@ -53,8 +53,7 @@ final class CheckInSchedule {
      * long as they took: a distant node that loses a packet is still better than a new connection to the next one.
      */
     Duration intervalForTimeouts() {
-        Duration bySlowResponses = slowResponse.multipliedBy(9);
-        return bySlowResponses.compareTo(interval) > 0 ? bySlowResponses : interval;
+        return Comparators.max(slowResponse.multipliedBy(9), interval);
     }
 
     void requestFailed(ClockDeadline retry) {

@@ -22,11 +22,7 @@ final class ClientEventLoop implements EventLoop {
 
     ClientEventLoop(Time time) {
         this.time = time;
-        this.executor = time.newScheduler(job -> {
-            Thread thread = new Thread(job, "coordinator-client");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor = time.newScheduler(Thread.ofPlatform().name("coordinator-client").daemon().factory());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import com.google.common.collect.Comparators;
 import java.nio.file.Path;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
@@ -145,13 +146,13 @@ final class ConnectionManager implements ConnectionListener {
         if (now.isPast(overlapEnd)) {
             closeOverlapping();
         }
-        if (closed || endpoint().equals(endpoints.get(0))) {
+        if (closed || endpoint().equals(endpoints.getFirst())) {
             nextProbe = ClockDeadline.NEVER;
         } else if (nextProbe.equals(ClockDeadline.NEVER)) {
-            nextProbe = now.after(endpoints.get(0) instanceof UnixEndpoint ? Duration.ZERO : NodeProbe.pause(random));
+            nextProbe = now.after(endpoints.getFirst() instanceof UnixEndpoint ? Duration.ZERO : NodeProbe.pause(random));
         } else if (now.isPast(nextProbe) && probed.isEmpty() && hasWorkingStream()) {
             nextProbe = ClockDeadline.NEVER;
-            ManagedChannel channel = channelFactory.apply(endpoints.get(0));
+            ManagedChannel channel = channelFactory.apply(endpoints.getFirst());
             probed = Optional.of(channel);
             NodeProbe.send(channel, serves -> eventLoop.execute(() -> probeEnded(now, channel, serves)));
         }
@@ -163,7 +164,7 @@ final class ConnectionManager implements ConnectionListener {
             channel.shutdownNow();
             return;
         }
-        LOG.log(Level.DEBUG, "returning to coordinator={0}", endpoints.get(0));
+        LOG.log(Level.DEBUG, "returning to coordinator={0}", endpoints.getFirst());
         closeOverlapping();
         overlapping = current;
         overlapEnd = sent.after(RETURN_OVERLAP);
@@ -289,7 +290,7 @@ final class ConnectionManager implements ConnectionListener {
 
     private CheckInConnection openUnary(Duration untilStreams) {
         CheckInConnection connection = new UnaryConnection(channelFactory.apply(endpoint()), eventLoop, this);
-        Future<?> unused = eventLoop.schedule(untilStreams, () -> {
+        var _ = eventLoop.schedule(untilStreams, () -> {
             streamsUnsupported.clear();
             if (isCurrent(connection)) {
                 retryStreams();
@@ -305,8 +306,7 @@ final class ConnectionManager implements ConnectionListener {
     private void retryStreams() {
         position--;
         failedAttempts = endpoints.size() - 1;
-        Duration doubled = streamRetry.multipliedBy(2);
-        streamRetry = doubled.compareTo(MAX_STREAM_RETRY) < 0 ? doubled : MAX_STREAM_RETRY;
+        streamRetry = Comparators.min(streamRetry.multipliedBy(2), MAX_STREAM_RETRY);
         switchEndpoint("retrying a stream");
     }
 

@@ -190,7 +190,7 @@ public final class Coordinator implements AutoCloseable {
         try {
             add(membership);
         } catch (RuntimeException e) {
-            CompletableFuture<Void> unused = recordedIncarnation.end();
+            var _ = recordedIncarnation.end();
             throw e;
         }
         eventLoop.execute(() -> connectionManager.prefer(clientContext.sites().nodesNear(labelled)));
@@ -203,10 +203,10 @@ public final class Coordinator implements AutoCloseable {
         synchronized (memberships) {
             requireRoomFor(instanceIncarnation);
             DefaultMembership earlier =
-                    memberships.put(key(instanceIncarnation.pool(), instanceIncarnation.instanceId()), membership);
+                    memberships.put(key(instanceIncarnation), membership);
             if (earlier != null) {
                 replaced.add(earlier);
-                CompletableFuture<Void> unused = earlier.termination().thenRun(() -> replaced.remove(earlier));
+                var _ = earlier.termination().thenRun(() -> replaced.remove(earlier));
             }
         }
     }
@@ -218,7 +218,7 @@ public final class Coordinator implements AutoCloseable {
                         closed ? "the client is closed" : "a client has at most " + MAX_MEMBERSHIPS + " memberships");
             }
             DefaultMembership earlier =
-                    memberships.get(key(instanceIncarnation.pool(), instanceIncarnation.instanceId()));
+                    memberships.get(key(instanceIncarnation));
             if (earlier != null && earlier.status().role() != MemberRole.SUPERSEDED) {
                 throw new IllegalArgumentException("this client has already joined as " + instanceIncarnation);
             }
@@ -241,7 +241,7 @@ public final class Coordinator implements AutoCloseable {
         if (fromInside) {
             CompletableFuture<?>[] ends =
                     open.stream().map(DefaultMembership::termination).toArray(CompletableFuture<?>[]::new);
-            CompletableFuture<Void> unused = CompletableFuture.allOf(ends).thenRun(this::shutdown);
+            var _ = CompletableFuture.allOf(ends).thenRun(this::shutdown);
         } else {
             open.forEach(DefaultMembership::awaitTermination);
             if (!open.isEmpty() && JdkLog.isProcessExiting()) {
@@ -279,23 +279,21 @@ public final class Coordinator implements AutoCloseable {
 
     private void forget(DefaultMembership membership) {
         memberships.remove(
-                key(
-                        membership.instanceIncarnation().pool(),
-                        membership.instanceIncarnation().instanceId()),
+                key(membership.instanceIncarnation()),
                 membership);
     }
 
-    /** Names contain no spaces, so the key is unambiguous. */
+    private static String key(InstanceIncarnation instance) {
+return key(instance.pool(), instance.instanceId());
+}
+
+/** Names contain no spaces, so the key is unambiguous. */
     private static String key(String pool, String instanceId) {
         return pool + " " + instanceId;
     }
 
     private static ExecutorService newCallbackThreads() {
-        return new ThreadPoolExecutor(0, MAX_MEMBERSHIPS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), job -> {
-            Thread thread = new Thread(job, "coordinator-callback");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return new ThreadPoolExecutor(0, MAX_MEMBERSHIPS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofPlatform().name("coordinator-callback").daemon().factory());
     }
 
     private final class MembershipDispatcher implements ConnectionManager.MembershipCallbacks {

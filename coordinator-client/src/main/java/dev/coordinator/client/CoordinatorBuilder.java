@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.BuilderMethods;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;
@@ -39,9 +40,7 @@ public final class CoordinatorBuilder {
 
     // For the other modules, which can't call what isn't public.
     static {
-        ClientTime.register(new ClientTime.BuilderMethods(CoordinatorBuilder::time, CoordinatorBuilder::standalone));
-        SimulatedClient.setFactory(
-                simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation));
+        BuilderMethods.register(new BuilderMethods(CoordinatorBuilder::time, CoordinatorBuilder::standalone, simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation)));
     }
 
     CoordinatorBuilder(List<Endpoint> endpoints) {

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.client.CheckInConnection.ResponseHandler;
 import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.ConnectionManager.OutageLog;
@@ -77,21 +78,15 @@ final class DefaultMembership
 
     private final InstanceIncarnation instanceIncarnation;
     private final RecordedIncarnation recordedIncarnation;
-    private final ClientHost host;
-    private final ClientSites sites;
+    private final ClientContext context;
     private final Optional<ProcessDeclaration> processDeclaration;
     private final MembershipStateMachine stateMachine;
     private final LeaseClock clock;
     private final EventLoop eventLoop;
     private final ConnectionManager connectionManager;
     private final ListenerNotifier listenerNotifier;
-    private final ThreadFactory taskThreads;
-    private final Duration closeTimeout;
-    private final Consumer<DefaultMembership> onEnded;
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
     private final JobCalls jobCalls = new JobCalls(epoch -> fencingToken().equals(OptionalLong.of(epoch.number())));
-    private final Executor callbacks;
-    private final Executor ownThreads;
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
     private final List<SnapshotNotifier<?>> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
@@ -142,11 +137,10 @@ final class DefaultMembership
         this.instanceIncarnation = instanceIncarnation;
         this.reportedState = reportedState;
         this.recordedIncarnation = recordedIncarnation;
-        this.host = context.host();
-        this.sites = context.sites();
+        this.context = context;
         this.processDeclaration = reportedState.member().endsWithProcess()
                 ? Optional.of(new ProcessDeclaration(
-                        host.process().get(),
+                        context.host().process().get(),
                         warning -> LOG.log(Level.WARNING, "{0} {1}", instanceIncarnation, warning)))
                 : Optional.empty();
         this.stateMachine = new MembershipStateMachine(
@@ -154,11 +148,6 @@ final class DefaultMembership
         this.clock = context.clock();
         this.eventLoop = context.eventLoop();
         this.connectionManager = context.connectionManager();
-        this.taskThreads = context.taskThreads();
-        this.closeTimeout = context.closeTimeout();
-        this.callbacks = context.callbacks();
-        this.ownThreads = context.ownThreads();
-        this.onEnded = context.onEnded();
         this.roleWait = new RoleWait(clock, eventLoop);
         this.jobGate = new JobGate(
                 instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart), skippedJobs);
@@ -168,7 +157,7 @@ final class DefaultMembership
                 context.callbacks(),
                 this::canStart,
                 call -> {
-                    Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
+                    var _ = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
                 },
                 this::releaseAfterFailure,
                 this::stopFailed);
@@ -402,13 +391,13 @@ final class DefaultMembership
                                         String.valueOf(failure.getMessage()));
                             }
                         },
-                        ownThreads);
+                        context.ownThreads());
     }
 
     private CompletableFuture<Void> submit(Epoch epoch, Map<String, String> values) {
         PendingWrite write = new PendingWrite(epoch, Map.copyOf(values), new CompletableFuture<>());
         try {
-            Checkpoints unused = Checkpoints.NONE.with(write.values());
+            var _ = Checkpoints.NONE.with(write.values());
         } catch (CheckpointException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -456,7 +445,7 @@ final class DefaultMembership
     }
 
     private <T> Registration onChange(Function<MembershipSnapshot, T> part, Consumer<T> listener) {
-        SnapshotNotifier<T> notifier = new SnapshotNotifier<>(part, listener, callbacks);
+        SnapshotNotifier<T> notifier = new SnapshotNotifier<>(part, listener, context.callbacks());
         changeNotifiers.add(notifier);
         eventLoop.execute(() -> notifier.update(snapshot));
         return () -> changeNotifiers.remove(notifier);
@@ -574,7 +563,7 @@ final class DefaultMembership
         PrimaryTaskRunner runner = new PrimaryTaskRunner(
                 instanceIncarnation.toString(),
                 task,
-                taskThreads,
+                context.taskThreads(),
                 clock,
                 this::canStart,
                 () -> !jobCalls.running().isEmpty(),
@@ -631,7 +620,7 @@ final class DefaultMembership
                     "endsWithProcess and the state directory of a membership can't be changed: " + instanceIncarnation
                             + ". Derive the new member from membership.member()");
         }
-        Member labelled = sites.labelled(member);
+        Member labelled = context.sites().labelled(member);
         updateReportedState(state -> state.withMember(labelled));
     }
 
@@ -678,7 +667,7 @@ final class DefaultMembership
             }
             if (!isClosing) {
                 isClosing = true;
-                Future<?> unused = eventLoop.schedule(closeTimeout, this::onCloseTimeout);
+                var _ = eventLoop.schedule(context.closeTimeout(), this::onCloseTimeout);
             }
             apply(now -> stateMachine.hasStopFailed() && applicationStopped.isDone()
                     ? abandonLeave()
@@ -694,7 +683,7 @@ final class DefaultMembership
             apply(now -> abandonLeave());
             return;
         }
-        Future<?> unused = eventLoop.schedule(jobCleanup(), () -> apply(now -> abandonLeave()));
+        var _ = eventLoop.schedule(jobCleanup(), () -> apply(now -> abandonLeave()));
         interruptedByClose =
                 late.stream().filter(call -> !JobCalls.isExiting(call.thread())).toList();
         for (JobCall call : interruptedByClose) {
@@ -708,7 +697,7 @@ final class DefaultMembership
     }
 
     private Duration jobCleanup() {
-        return closeTimeout.compareTo(MAX_JOB_CLEANUP) < 0 ? closeTimeout : MAX_JOB_CLEANUP;
+        return Comparators.min(context.closeTimeout(), MAX_JOB_CLEANUP);
     }
 
     private void endExitingWork() {
@@ -782,7 +771,7 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
     void awaitTermination() {
         CompletableFuture<Void> closed =
                 termination.thenCompose(ended -> CompletableFuture.allOf(unlocked, warningWritten));
-        Duration timeout = jobCalls.running().isEmpty() ? closeTimeout : closeTimeout.plus(jobCleanup());
+        Duration timeout = context.closeTimeout().plus(jobCalls.running().isEmpty() ? Duration.ZERO : jobCleanup());
         boolean interrupted = Thread.interrupted();
         for (boolean waits = true; waits; ) {
             try {
@@ -935,7 +924,7 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
         CheckInConnection connection = connectionManager.current();
         latestConnection = Optional.of(connection);
         MembershipRequest sent = processDeclaration
-                .map(declaration -> declaration.addTo(request, host.isUnixSocket().test(connectionManager.endpoint())))
+                .map(declaration -> declaration.addTo(request, context.host().isUnixSocket().test(connectionManager.endpoint())))
                 .orElse(request);
         if (sent instanceof MembershipRequest.CheckInMessage checkIn) {
             jobChannel.sent(checkIn.seq(), checkIn.reportedState().jobs());
@@ -946,7 +935,7 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
     private void end() {
         pendingWrites.forEach(write -> endWrite(write, Optional.of(CheckpointException.notPrimary(write.epoch()))));
         wake.ifPresent(timer -> timer.cancel(false));
-        onEnded.accept(this);
+        context.onEnded().accept(this);
         if (isLeaving) { // After an internal error, the application may not know yet that it must stop.
             unlockWhenStopped();
         }
@@ -962,7 +951,7 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
                         taskRunners.stream().map(PrimaryTaskRunner::stop))
                 .toArray(CompletableFuture<?>[]::new);
         applicationStopped = CompletableFuture.allOf(stops);
-        CompletableFuture<Void> unused = applicationStopped.thenRun(() -> eventLoop.execute(
+        var _ = applicationStopped.thenRun(() -> eventLoop.execute(
                 () -> apply(now -> jobThatMayStillWork().isPresent() || (isLeaving && stateMachine.hasStopFailed())
                         ? abandonLeave()
                         : stateMachine.applicationStopped(now, stopApplication.number()))));
@@ -978,7 +967,7 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
         // All memberships of a client wake together, because each waking of the thread costs more than their work.
         Duration sleep = maxSleep.minusNanos(Math.floorMod(now.earliestNanos(), maxSleep.toNanos()));
         Duration until = now.remainingUntil(next).plus(TIMER_MARGIN);
-        wake = Optional.of(eventLoop.schedule(until.compareTo(sleep) < 0 ? until : sleep, this::onWake));
+        wake = Optional.of(eventLoop.schedule(Comparators.min(until, sleep), this::onWake));
     }
 
     private void onWake() {

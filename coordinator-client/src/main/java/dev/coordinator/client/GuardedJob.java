@@ -5,24 +5,16 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 
-/** Result of {@link Membership#primaryOnly}. */
-final class GuardedJob implements Runnable {
+/**
+ * Result of {@link Membership#primaryOnly}.
+ *
+ * @param call runs the job on the primary, and returns whether it has
+ * @param isInJob whether the current thread runs another job of the membership
+ */
+record GuardedJob(Membership membership, Callable<Boolean> call, BooleanSupplier isInJob) implements Runnable {
 
     private static final BackgroundLog LOG = new BackgroundLog(GuardedJob.class);
 
-    private final Membership membership;
-    private final Callable<Boolean> call;
-    private final BooleanSupplier isInJob;
-
-    /**
-     * @param call runs the job on the primary, and returns whether it has
-     * @param isInJob whether the current thread runs another job of the membership
-     */
-    GuardedJob(Membership membership, Callable<Boolean> call, BooleanSupplier isInJob) {
-        this.membership = membership;
-        this.call = call;
-        this.isInJob = isInJob;
-    }
 
     @Override
     public void run() {

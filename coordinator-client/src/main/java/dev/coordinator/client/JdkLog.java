@@ -60,8 +60,6 @@ final class JdkLog {
             return false;
         } catch (IllegalStateException exiting) {
             return true;
-        } catch (SecurityException unknown) {
-            return false;
-        }
+        }  
     }
 }

@@ -111,7 +111,7 @@ final class JobGate {
 
     /** Names a run by the outermost method that a gate has called, and by its thread. */
     private static String describe(JobCall call) {
-        List<StackTraceElement> frames = Lists.reverse(List.of(call.thread().getStackTrace())); // The outermost first.
+        List<StackTraceElement> frames = List.of(call.thread().getStackTrace()).reversed(); // The outermost first.
         Predicate<StackTraceElement> isGate = frame -> frame.getClassName().equals(JobGate.class.getName());
         String job = frames.stream()
                 .dropWhile(isGate.negate())

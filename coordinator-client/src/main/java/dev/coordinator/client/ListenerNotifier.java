@@ -104,9 +104,7 @@ final class ListenerNotifier {
             executor.execute(this::deliver);
         } catch (RejectedExecutionException e) {
             LOG.log(Level.WARNING, "the callback executor rejected a call; a new thread calls the listener instead");
-            Thread thread = new Thread(this::deliver, "coordinator-callback");
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().name("coordinator-callback").daemon().start(this::deliver);
         }
     }
 
@@ -129,7 +127,7 @@ final class ListenerNotifier {
                 stops = new ArrayList<>();
             }
             call = chooseNext();
-            callbackThread = call.map(any -> Thread.currentThread());
+            callbackThread = call.map(_ -> Thread.currentThread());
             scheduled = call.isPresent();
         }
         completed.forEach(stopped -> stopped.complete(null));

@@ -12,17 +12,7 @@ import java.util.stream.Stream;
  * Incarnation of an instance with its record in the {@linkplain Member#stateDirectory(java.nio.file.Path) state
  * directory}, if it has one. Only {@link #begin} waits for the disk, so the event loop may call the other methods.
  */
-final class RecordedIncarnation {
-
-    private final Incarnation incarnation;
-    private final LockedIncarnations locked;
-    private final Executor diskThread;
-
-    private RecordedIncarnation(Incarnation incarnation, LockedIncarnations locked, Executor diskThread) {
-        this.incarnation = incarnation;
-        this.locked = locked;
-        this.diskThread = diskThread;
-    }
+record RecordedIncarnation(Incarnation incarnation, LockedIncarnations locked, Executor diskThread) {
 
     /** Returns an incarnation that has no state directory. */
     static RecordedIncarnation unrecorded(Incarnation incarnation) {
@@ -53,9 +43,6 @@ final class RecordedIncarnation {
         }
     }
 
-    Incarnation incarnation() {
-        return incarnation;
-    }
 
     /** The cluster has registered this incarnation, so the earlier ones need not be superseded again. */
     void registered() {

@@ -28,8 +28,7 @@ final class ResponseValidator {
 
     static Duration checkInDelay(CheckInResponse response) {
         long millis = response.getNextCheckInMs();
-        long bounded = millis < 0 ? MAX_INTERVAL_MILLIS : Math.min(millis, MAX_INTERVAL_MILLIS);
-        return Duration.ofMillis(Math.max(bounded, BackoffPolicy.MIN_SPACING.toMillis()));
+        return Duration.ofMillis(millis < 0 ? MAX_INTERVAL_MILLIS : Math.clamp(millis, BackoffPolicy.MIN_SPACING.toMillis(), MAX_INTERVAL_MILLIS));
     }
 
     static boolean requestsStepDown(CheckInResponse response) {

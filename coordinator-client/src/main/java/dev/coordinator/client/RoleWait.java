@@ -56,7 +56,7 @@ final class RoleWait {
         try {
             Duration left = start.map(begin -> clock.read().remainingUntil(begin.after(limit)))
                     .orElse(limit);
-            eventLoop.awaitInJob(awaited, Comparators.max(left, Duration.ZERO));
+            eventLoop.awaitInJob(awaited, left);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | UncheckedIOException e) {

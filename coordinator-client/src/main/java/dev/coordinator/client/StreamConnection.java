@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import java.util.SequencedMap;
 import dev.coordinator.client.CheckInConnection.ResponseHandler;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.tls.TlsErrorMessages;
@@ -31,7 +32,7 @@ final class StreamConnection implements CheckInConnection {
     private final EventLoop eventLoop;
     private final ConnectionListener listener;
     private final StreamObserver<SessionRequest> requests;
-    private final Map<Long, AwaitedResponse> awaited = new LinkedHashMap<>();
+    private final SequencedMap<Long, AwaitedResponse> awaited = new LinkedHashMap<>();
     private long lastId;
     private boolean hasResponded;
     private boolean closed;
@@ -52,7 +53,7 @@ final class StreamConnection implements CheckInConnection {
             return;
         }
         if (awaited.size() == MAX_PENDING) {
-            awaited.remove(awaited.keySet().iterator().next());
+            awaited.pollFirstEntry();
         }
         long id = ++lastId;
         awaited.put(id, sent);

@@ -42,7 +42,7 @@ public record TcpEndpoint(String host, int port) implements Endpoint {
                 || (zone + 1 < host.length()
                         && host.substring(zone + 1).chars().allMatch(TcpEndpoint::isNameCharacter));
         try {
-            URI unused = new URI(null, null, address, 1, null, null, null);
+            var _ = new URI(null, null, address, 1, null, null, null);
             return hasValidZone && address.charAt(0) != '[';
         } catch (URISyntaxException e) {
             return false;

@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.v1.CheckInRequest;
@@ -67,9 +69,8 @@ final class TransportCheck {
         }
     }
 
-    @SuppressWarnings("deprecation") // Netty 4.1 has no other event loop.
     private static void beginCall(ChannelCredentials credentials) {
-        EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-check", true));
+        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("coordinator-check", true), NioIoHandler.newFactory());
         try {
             ManagedChannel channel = NettyChannelBuilder.forAddress(
                             InetSocketAddress.createUnresolved("localhost", 1), credentials)
@@ -79,14 +80,14 @@ final class TransportCheck {
                     .disableRetry()
                     .build();
             try {
-                var unused = LeaseServiceGrpc.newBlockingStub(channel)
+                var _ = LeaseServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .checkIn(CheckInRequest.getDefaultInstance());
             } finally {
                 channel.shutdownNow();
             }
         } finally {
-            var unused = thread.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
+            var _ = thread.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -102,11 +103,10 @@ final class TransportCheck {
 
     private static IllegalStateException unusable(Throwable failure) {
         return new IllegalStateException(
-                "the Coordinator client can't load its transport: " + Throwables.getRootCause(failure) + ". A library"
-                        + " is missing, or its version doesn't fit the others. Import io.grpc:grpc-bom to give all"
-                        + " modules of gRPC one version; 1.83 or later needs Netty 4.2. If you combine libraries into"
-                        + " one jar, merge their files in META-INF/services. Or depend on coordinator-client-shaded,"
-                        + " which contains its libraries",
+                "the Coordinator client can't load its transport: " + Throwables.getRootCause(failure) + ". Depend"
+ + " on coordinator-client-shaded instead, which contains its libraries. The plain client needs Netty"
+ + " 4.2, and Protocol Buffers 4.37.1 or later. Import io.grpc:grpc-bom to give all modules of gRPC"
+ + " one version. If you combine libraries into one jar, merge their files in META-INF/services",
                 failure);
     }
 }

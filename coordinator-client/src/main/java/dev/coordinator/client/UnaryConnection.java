@@ -53,15 +53,15 @@ final class UnaryConnection implements CheckInConnection {
 
     private final class UnaryObserver<T> implements StreamObserver<T> {
 
-        private final Consumer<T> handler;
-        private final long seq;
-        private final ResponseHandler responseHandler;
+private final Consumer<T> handler;
+private final long seq;
+private final ResponseHandler responseHandler;
 
-        UnaryObserver(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
-            this.handler = handler;
-            this.seq = seq;
-            this.responseHandler = responseHandler;
-        }
+UnaryObserver(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
+this.handler = handler;
+this.seq = seq;
+this.responseHandler = responseHandler;
+}
 
         @Override
         public void onNext(T response) {

@@ -84,7 +84,7 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
             LOG.warn("coordinator.enabled=false: this instance always acts as primary. Use this for local development"
                     + " only");
         }
-        Registration unused = joined.orElseThrow().membership().onPrimaryChange(_ -> failingJobs.keepOnly(this::holds));
+        var _ = joined.orElseThrow().membership().onPrimaryChange(_ -> failingJobs.keepOnly(this::holds));
     }
 
     /**

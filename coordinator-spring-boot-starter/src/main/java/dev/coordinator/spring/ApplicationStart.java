@@ -73,7 +73,7 @@ final class ApplicationStart {
     void awaitBeans(List<ApplicationMembership> pools) {
         haveListenersReturned = true;
         signal();
-        Duration limit = pools.get(0).isLocal() ? ChronoUnit.FOREVER.getDuration() : STEP_LIMIT;
+        Duration limit = pools.getFirst().isLocal() ? ChronoUnit.FOREVER.getDuration() : STEP_LIMIT;
         BooleanSupplier isPreparing = () ->
                 pools.stream().anyMatch(pool -> !pool.isSimulated() && pool.isBefore(ApplicationTerm.Stage.PREPARED));
         if (!awaitWhile(limit, isPreparing)) {
@@ -116,7 +116,7 @@ final class ApplicationStart {
                     + " pool only at the end of its start. Call it from an @EventListener for LeaseGrantedEvent");
         }
         CompletableFuture<Void> turn = place.get().turn();
-        CompletableFuture<Void> unused = turn.thenRunAsync(this::signal);
+        var _ = turn.thenRunAsync(this::signal);
         awaitWhile(StartQueue.LIMIT, () -> !isOver() && (delays(isEarly) || !turn.isDone()));
         return place;
     }

@@ -274,9 +274,7 @@ final class ApplicationTerm {
     }
 
     static Thread thread(String name, Runnable job) {
-        Thread thread = new Thread(job, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().unstarted(job);
     }
 
     private void await(Thread thread) {

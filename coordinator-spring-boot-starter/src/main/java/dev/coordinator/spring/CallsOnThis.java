@@ -215,7 +215,7 @@ final class CallsOnThis extends MethodVisitor {
     private boolean pop(int slots) {
         boolean isBean = false;
         for (int i = 0; i < slots; i++) {
-            isBean = !stack.isEmpty() && stack.remove(stack.size() - 1);
+            isBean = !stack.isEmpty() && stack.removeLast();
         }
         return isBean;
     }

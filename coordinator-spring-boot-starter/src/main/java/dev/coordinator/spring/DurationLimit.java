@@ -46,11 +46,11 @@ final class DurationLimit {
         // Without a cluster, no other instance could take over.
         veto = pool.isLocal() ? Optional.empty() : pool.joined().map(ElectionVeto::of);
         veto.ifPresent(own -> {
-            pool.runs().noteInterrupt(calls.get(0));
+            pool.runs().noteInterrupt(calls.getFirst());
             own.setVeto(Optional.of(reason));
         });
         calls.forEach(JobCall::markInterrupted);
-        calls.get(0).thread().interrupt();
+        calls.getFirst().thread().interrupt();
         PrimaryRuns.warn(reason + ": interrupted it; unelectable until it has ended");
     }
 
@@ -64,8 +64,8 @@ final class DurationLimit {
 
     /** The client keeps the lease of an instance that is electable again before the release. */
     private void withdrawAfterRelease(ElectionVeto own) {
-        Future<?> unused = time.schedule(REST, () -> {
-            if (pool.runs().holds(calls.get(0).epoch())) {
+        var _ = time.schedule(REST, () -> {
+            if (pool.runs().holds(calls.getFirst().epoch())) {
                 withdrawAfterRelease(own);
             } else {
                 own.setVeto(Optional.empty());

@@ -170,16 +170,12 @@ pool.joined().ifPresent(membership -> unelectable.ifPresentOrElse(membership::un
 
     /** A standby whose work is in a {@link PrimaryLifecycle} may have no other thread that isn't a daemon. */
     private void keepProcessAlive() {
-        Thread thread = new Thread(
-                () -> {
-                    while (!Thread.interrupted()) {
-                        LockSupport.park();
-                    }
-                },
-                "coordinator-keep-alive");
-        thread.setDaemon(false);
-        thread.start();
-        keepAlive = Optional.of(thread);
+        Thread thread = Thread.ofPlatform().name("coordinator-keep-alive").daemon(false).start(() -> {
+while (!Thread.interrupted()) {
+LockSupport.park();
+}
+});
+keepAlive = Optional.of(thread);
     }
 
     /** Lazy beans have been created since the start. Spring stops its components after this event. */

@@ -55,9 +55,9 @@ final class LeaseListeners implements EventListenerFactory, Ordered, SmartInitia
         if (!failures.isEmpty()) {
             failures.stream()
                     .skip(1)
-                    .filter(other -> !other.equals(failures.get(0)))
-                    .forEach(failures.get(0)::addSuppressed);
-            ReflectionUtils.rethrowRuntimeException(failures.get(0));
+                    .filter(other -> !other.equals(failures.getFirst()))
+                    .forEach(failures.getFirst()::addSuppressed);
+            ReflectionUtils.rethrowRuntimeException(failures.getFirst());
         }
     }
 

@@ -20,15 +20,7 @@ import org.springframework.aop.support.AopUtils;
  * The bean {@link Membership}. The application joins only after it has started, so each call is passed on to the membership
  * that exists then: that of the pool with the epoch of the call, or else that of the application's own pool.
  */
-final class MembershipBean implements MethodInterceptor {
-
-    private final JobPools pools;
-    private final MethodGuard guard;
-
-    private MembershipBean(JobPools pools, MethodGuard guard) {
-        this.pools = pools;
-        this.guard = guard;
-    }
+record MembershipBean(JobPools pools, MethodGuard guard) implements MethodInterceptor {
 
     static Membership of(JobPools pools, MethodGuard guard) {
         return ProxyFactory.getProxy(Membership.class, new MembershipBean(pools, guard));

@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
@@ -34,7 +35,6 @@ final class PoolRecords {
     /** Each job asks every second, and one check is enough for all. */
     private static final Duration ANNOUNCEMENT_INTERVAL = Duration.ofMillis(500);
 
-    private static final String RECORD_PREFIX = "job/";
 
     /** Checkpoint of the methods that have none of their own. */
     private static final String SHARED_RECORDS = "job-times";
@@ -148,7 +148,7 @@ final class PoolRecords {
 
     private static boolean isUnnamedRecord(String checkpoint) {
         return checkpoint.equals(SHARED_RECORDS)
-                || (checkpoint.startsWith(RECORD_PREFIX) && checkpoint.contains(UnnamedJobs.SEPARATOR));
+                || (checkpoint.startsWith(JobNames.RECORD) && checkpoint.contains(UnnamedJobs.SEPARATOR));
     }
 
     void applicationWrote() {

@@ -148,7 +148,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     /** Rejects setters before they run. */
     @Override
     public boolean postProcessAfterInstantiation(Object bean, String name) {
-        boolean unused = isEligible(AopUtils.getTargetClass(bean));
+        var _ = isEligible(AopUtils.getTargetClass(bean));
         return true;
     }
 

@@ -213,7 +213,7 @@ final class RecordedJob extends ScheduledMethodRunnable {
         CompletableFuture<?> response = write.send(records, epoch);
         if (!response.isDone() && !pool.jobs().hasLateWrite()) {
             CountDownLatch responded = new CountDownLatch(1);
-            CompletableFuture<?> unused = response.thenRun(responded::countDown);
+            var _ = response.thenRun(responded::countDown);
             time.awaitUninterruptibly(MAX_RESPONSE_WAIT, responded::await);
         }
         if (response.isDone()) {

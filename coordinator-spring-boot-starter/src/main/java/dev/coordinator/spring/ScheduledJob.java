@@ -118,7 +118,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
                     }
                 };
         try {
-            Future<?> unused =
+            var _ =
                     new TickScheduler(Objects.requireNonNull(registrar.getScheduler())).schedule(task, time.instant());
         } catch (RejectedExecutionException e) {
             LOG.warn("the skipped run of " + this + " is lost, because its scheduler has rejected it: " + e);

@@ -124,7 +124,7 @@ final class SimulatedNode {
                 .setSeq(Integer.MAX_VALUE)
                 .setProcessDied(true)
                 .build();
-        exitReports.computeIfAbsent(process, any -> new LinkedHashMap<>()).put(request.getIncarnation(), report);
+        exitReports.computeIfAbsent(process, _ -> new LinkedHashMap<>()).put(request.getIncarnation(), report);
         CheckInResponse.Builder watched = response.toBuilder();
         watched.getProcessWatchBuilder().setWatching(true);
         return watched.build();
@@ -143,7 +143,7 @@ final class SimulatedNode {
 
     /** The process that holds the lease of a pool, also after it has crashed. */
     Optional<SimulatedProcess> primary(PoolName pool) {
-        return rules.view(pool).flatMap(PoolView::primary).map(any -> primaries.get(pool));
+        return rules.view(pool).flatMap(PoolView::primary).map(_ -> primaries.get(pool));
     }
 
     Map<String, String> checkpoints(PoolName pool) {
@@ -155,7 +155,7 @@ final class SimulatedNode {
     }
 
     CommandResult decide(Command command) {
-        CommandResult result = apply(List.of(command)).get(0);
+        CommandResult result = apply(List.of(command)).getFirst();
         sendNudges();
         return result;
     }
@@ -209,7 +209,7 @@ final class SimulatedNode {
     /** Returns the response or a status. */
     private Message checkIn(CheckInRequest request, SimulatedProcess process, Optional<Responses> stream) {
         InstanceConnection session = new InstanceConnection(process, request.getIncarnation(), stream);
-        CommandResult result = apply(List.of(CheckInMapper.command(request))).get(0);
+        CommandResult result = apply(List.of(CheckInMapper.command(request))).getFirst();
         if (result instanceof CommandResult.CheckInResult checkedIn) {
             // Before the session of the new incarnation takes the place of the replaced one.
             changes.stream()

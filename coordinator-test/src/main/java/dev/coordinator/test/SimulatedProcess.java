@@ -146,7 +146,7 @@ final class SimulatedProcess implements EventLoop, Network {
 
     @Override
     public void execute(Runnable job) {
-        Future<?> unused = schedule(Duration.ZERO, job);
+        var _ = schedule(Duration.ZERO, job);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.coordinator.client.internal;
 
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.UnixEndpoint;
@@ -61,7 +63,6 @@ public final class GrpcChannels {
     private GrpcChannels() {}
 
     /** Opens a channel for check-ins. Limits on received data are low, because responses are small. */
-    @SuppressWarnings("deprecation") // Netty 4.1 has no other event loop.
     public static ManagedChannel openForCheckIns(
             Endpoint endpoint, ChannelCredentials credentials, Optional<ClientInterceptor> token) {
         NettyChannelBuilder builder = builder(endpoint, () -> credentials, token)
@@ -75,7 +76,7 @@ public final class GrpcChannels {
             return builder.build();
         }
         // The threads that channels share support only TCP.
-        EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-unix", true));
+        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("coordinator-unix", true), NioIoHandler.newFactory());
         ManagedChannel channel = builder.eventLoopGroup(thread).build();
         onShutdown(channel, () -> stopAfterTermination(channel, thread));
         return channel;
@@ -83,7 +84,7 @@ public final class GrpcChannels {
 
     /** The channel needs its thread to close the connection. gRPC has no callback for the end of that. */
     private static void stopAfterTermination(ManagedChannel channel, EventLoopGroup thread) {
-        var unused = channel.isTerminated()
+        var _ = channel.isTerminated()
                 ? thread.shutdownGracefully(0, 1, TimeUnit.SECONDS)
                 : thread.schedule(
                         () -> stopAfterTermination(channel, thread), TERMINATION_POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -143,7 +144,7 @@ public final class GrpcChannels {
 
     private static boolean isKnownToUri(String host) {
         try {
-            URI unused = new URI(null, null, host, 1, null, null, null);
+            var _ = new URI(null, null, host, 1, null, null, null);
             return true;
         } catch (URISyntaxException e) {
             return false;

@@ -13,24 +13,13 @@ import org.jspecify.annotations.Nullable;
 /** Factory of simulated clients, which the public classes don't offer to applications. */
 public final class SimulatedClient {
 
-    private static volatile @Nullable Function<SimulationContext, Coordinator> factory;
 
     private SimulatedClient() {}
 
     /** Creates a client. Its event loop makes the first step. */
     public static Coordinator connect(SimulationContext simulation) {
-        try {
-            MethodHandles.lookup().ensureInitialized(CoordinatorBuilder.class);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
-        return Objects.requireNonNull(factory, "set by the builder").apply(simulation);
-    }
-
-    /** Called by the builder when its class is loaded, because its constructor isn't public. */
-    public static void setFactory(Function<SimulationContext, Coordinator> newFactory) {
-        factory = newFactory;
-    }
+        return BuilderMethods.get().simulated().apply(simulation);
+}
 
     /**
      * Clock, threads and network of a simulated client.

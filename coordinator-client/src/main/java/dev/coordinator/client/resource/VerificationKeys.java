@@ -112,7 +112,7 @@ public final class VerificationKeys {
                 if (response.statusCode() != 200) {
                     throw new IOException(set + " responded with status " + response.statusCode());
                 }
-                Future<?> unused = time.schedule(timeout, () -> closeInBackground(body));
+                var _ = time.schedule(timeout, () -> closeInBackground(body));
                 return new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
             }
         } catch (InterruptedException e) {
@@ -123,7 +123,7 @@ public final class VerificationKeys {
 
     /** Closes the body, so that a thread that still reads it fails. Not on the timer's thread, which must not block. */
     private static void closeInBackground(InputStream body) {
-        Future<?> unused = CompletableFuture.runAsync(() -> {
+        var _ = CompletableFuture.runAsync(() -> {
             try {
                 body.close();
             } catch (IOException e) {

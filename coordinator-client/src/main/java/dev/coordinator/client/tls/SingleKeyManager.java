@@ -57,7 +57,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
                     .ifPresent(why -> LOG.log(
                             Level.WARNING,
                             "The node can''t use the client certificate of {0}: {1}",
-                            identity.chain().get(0).getSubjectX500Principal().getName(),
+                            identity.chain().getFirst().getSubjectX500Principal().getName(),
                             why));
         }
         return Arrays.asList(keyTypes).contains(identity.key().getAlgorithm()) && isTrustedBy(issuers) ? ALIAS : null;
@@ -66,8 +66,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     /**
      * Why a server can't use the certificate, as far as its request shows.
      *
-     * @param signatures that the server accepts. The types of keys don't tell: they lack the curve, and Java 17 asks for
-     *     one after the other
+     * @param signatures that the server accepts. The types of keys don't tell, because they lack the curve
      */
     private Optional<String> findProblem(List<String> signatures, Principal @Nullable [] issuers) {
         if (identity.key() instanceof EdECKey key
@@ -82,7 +81,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
         }
         if (!isTrustedBy(issuers)) {
             return Optional.of("the node doesn't trust its issuer "
-                    + identity.chain().get(0).getIssuerX500Principal().getName()
+                    + identity.chain().getFirst().getIssuerX500Principal().getName()
                     + ". Append any intermediate certificates to its file, or add the authority to api.tls.client_ca");
         }
         return isForClients() ? Optional.empty() : Optional.of("its extended key usage excludes TLS clients");
@@ -99,7 +98,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
 
     private boolean isForClients() {
         try {
-            List<String> uses = identity.chain().get(0).getExtendedKeyUsage();
+            List<String> uses = identity.chain().getFirst().getExtendedKeyUsage();
             return uses == null || uses.contains(CLIENT_AUTH) || uses.contains(ANY_USE);
         } catch (CertificateParsingException unreadable) {
             return false;
@@ -167,14 +166,14 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
                     .orElseThrow(() -> new IllegalArgumentException(
                             own.key() + ": this key doesn't belong to the certificate in " + own.certificate()));
             chain.remove(pair.certificate());
-            chain.add(0, pair.certificate());
+            chain.addFirst(pair.certificate());
             return new KeyAndChain(List.copyOf(chain), pair.key());
         }
 
         /** Omits the key, which is secret. */
         @Override
         public String toString() {
-            return "KeyAndChain[" + chain.get(0).getSubjectX500Principal() + "]";
+            return "KeyAndChain[" + chain.getFirst().getSubjectX500Principal() + "]";
         }
     }
 }

@@ -119,11 +119,7 @@ public final class ClientToken {
         TokenCredentials(ClientToken token) {
             this.token = token;
             this.tokenReader = new ThreadPoolExecutor(
-                    1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
-                        Thread thread = new Thread(task, "coordinator-token");
-                        thread.setDaemon(true);
-                        return thread;
-                    });
+                    1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), Thread.ofPlatform().name("coordinator-token").daemon().factory());
             tokenReader.allowCoreThreadTimeOut(true);
         }
 

@@ -78,7 +78,7 @@ public final class CronLine {
                 .map(MatchResult::group)
                 .toList());
         if (fields.size() == 5) {
-            fields.add(0, "0");
+            fields.addFirst("0");
         } else if (fields.size() != 6) {
             throw new IllegalArgumentException("expected 5 fields (minute, hour, day, month, day of the week), or 6"
                     + " with the second first, in quotes; found " + fields.size());

@@ -205,7 +205,7 @@ public final class JobPlanner {
                 return after;
             }
         }
-        return skip(record, pauses.get(pauses.size() - 1), true);
+        return skip(record, pauses.getLast(), true);
     }
 
     /** Skips the due times within a pause. One that was due before it is still made up or counted, in an earlier step. */
@@ -233,7 +233,7 @@ public final class JobPlanner {
             due = used.firstOpenAfter(due, schedule);
         }
         boolean isComplete = due > until;
-        OptionalLong latest = isComplete ? OptionalLong.of(passed.get(passed.size() - 1)) : latestInTime(used, until);
+        OptionalLong latest = isComplete ? OptionalLong.of(passed.getLast()) : latestInTime(used, until);
         boolean starts = !restored && latest.isPresent() && isInTime(latest.getAsLong());
         int missed = (int) passed.stream()
                 .limit(passed.size() - (starts || !isComplete ? 1 : 0))
@@ -291,13 +291,13 @@ public final class JobPlanner {
     }
 
     private String describeMissed(List<Long> missed, boolean isComplete) {
-        String first = text(missed.get(0));
+        String first = text(missed.getFirst());
         if (!isComplete) {
             return "missed more than " + missed.size() + " runs from " + first + " to " + text(now);
         }
         return missed.size() == 1
                 ? "missed the run for " + first
-                : "missed " + missed.size() + " runs from " + first + " to " + text(missed.get(missed.size() - 1));
+                : "missed " + missed.size() + " runs from " + first + " to " + text(missed.getLast());
     }
 
     private static String text(long seconds) {

@@ -118,7 +118,7 @@ public record PastRuns(List<PastRun> runs, Tally failed) {
     /** Adds the latest run, which starts or has ended. */
     public PastRuns with(PastRun latest, long now) {
         List<PastRun> all = new ArrayList<>(runs);
-        all.add(0, latest);
+        all.addFirst(latest);
         return new PastRuns(all, failed.plus(latest.result == RunResult.FAILED ? 1 : 0, now));
     }
 

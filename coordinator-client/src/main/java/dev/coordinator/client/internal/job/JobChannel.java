@@ -70,7 +70,7 @@ public final class JobChannel {
     /** Reports the incident until the cluster has received it. If too many wait, the oldest is dropped. */
     public synchronized void report(JobIncident incident) {
         if (incidents.size() == JobReportLimits.MAX_INCIDENTS) {
-            incidents.remove(0);
+            incidents.removeFirst();
         }
         incidents.add(incident);
         send();

@@ -266,7 +266,7 @@ return NO_WRITE;
                         || (!mayRunInPause && new PendingRequests(latest.values(), job.name()).paused());
             };
             starting = Optional.of(new RunStart(record, run, earlier, undo, isForbidden, () -> {
-                CompletableFuture<Void> unused = send(membership, epoch, undo);
+                var _ = send(membership, epoch, undo);
             }));
             values.put(job.checkpoint(), text);
         } else {

@@ -65,8 +65,7 @@ public final class UnnamedJobs {
      * makes up no run after a primary that announces none.
      */
     public static int announced(int jobs) {
-        return Math.max(
-                1, Math.min(MAX_OWN_RECORDS, (USABLE_BYTES - jobs * SharedRecords.BYTES_PER_JOB) / RECORD_BYTES));
+        return Math.clamp((USABLE_BYTES - jobs * SharedRecords.BYTES_PER_JOB) / RECORD_BYTES, 1, MAX_OWN_RECORDS);
     }
 
 
