@@ -735,7 +735,7 @@ final class DefaultMembership
     }
 
     private void warnOfSkippedJobs(Epoch epoch) {
-        List<String> jobs = skippedJobs.takeUnattended(leaseTerms().length().orElse(Duration.ZERO));
+        List<String> jobs = skippedJobs.takePossiblyLost(leaseTerms().length().orElse(Duration.ZERO));
         if (!jobs.isEmpty()) {
             LOG.log(
                     Level.WARNING,

@@ -17,11 +17,15 @@ final class SkippedJobs {
 
     private static final int MAX_JOBS = 100;
 
-    /** Skipped since the last response. A call doesn't read the clock, so it has the time of the next one. */
+/** Estimate of the TTL, in leases. A client knows only the lease, which is the TTL without the safety margin. */
+private static final double LEASES_PER_TTL = 1.5;
+
+    /** Skipped since the last response. A skip doesn't read the clock, and gets the time of the next response. */
     private final Set<String> recent = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Long> latestSkipNanos = new TreeMap<>();
-    private OptionalLong primarySeenNanos = OptionalLong.empty();
+    /** When a response last named another instance as the primary. */
+private OptionalLong primarySeenNanos = OptionalLong.empty();
 
     /** @param job its name, or that of its class */
     void add(String job) {
@@ -43,18 +47,21 @@ final class SkippedJobs {
         }
     }
 
-    /**
-     * Returns the jobs that no primary may have run, and forgets all. The cluster names a dead primary for one more TTL,
-     * which is the lease and its safety margin.
-     */
-    List<String> takeUnattended(Duration lease) {
-        long doubtNanos = lease.toNanos() * 3 / 2;
+    /** Returns the jobs whose latest skipped run may be lost, and forgets all jobs. */
+    List<String> takePossiblyLost(Duration lease) {
         List<String> jobs = latestSkipNanos.entrySet().stream()
-                .filter(skip ->
-                        primarySeenNanos.isEmpty() || primarySeenNanos.getAsLong() - skip.getValue() <= doubtNanos)
+                .filter(skip -> !hadLivePrimaryAt(skip.getValue(), lease))
                 .map(Map.Entry::getKey)
                 .toList();
         latestSkipNanos.clear();
         return jobs;
+    }
+
+    /**
+     * The cluster still names a primary for one TTL after its death. So only a response that is more than a TTL later than
+     * the skip shows that a primary has lived to make the run.
+     */
+    private boolean hadLivePrimaryAt(long skipNanos, Duration lease) {
+        return primarySeenNanos.isPresent() && primarySeenNanos.getAsLong() - skipNanos > lease.toNanos() * LEASES_PER_TTL;
     }
 }

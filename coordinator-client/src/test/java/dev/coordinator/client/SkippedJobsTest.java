@@ -22,8 +22,8 @@ final class SkippedJobsTest {
         respondAndPass(true, Duration.ofMinutes(2));
         respondAndPass(true, Duration.ZERO);
 
-        assertThat(jobs.takeUnattended(LEASE)).containsExactly("java.lang.String");
-        assertThat(jobs.takeUnattended(LEASE)).isEmpty();
+        assertThat(jobs.takePossiblyLost(LEASE)).containsExactly("java.lang.String");
+        assertThat(jobs.takePossiblyLost(LEASE)).isEmpty();
     }
 
     @Test
@@ -33,7 +33,7 @@ final class SkippedJobsTest {
         respondAndPass(false, Duration.ofHours(3));
         respondAndPass(false, Duration.ZERO);
 
-        assertThat(jobs.takeUnattended(LEASE)).containsExactly("java.lang.String");
+        assertThat(jobs.takePossiblyLost(LEASE)).containsExactly("java.lang.String");
     }
 
     private void respondAndPass(boolean namesOtherPrimary, Duration pause) {

@@ -1,5 +1,11 @@
 package dev.coordinator.spring;
 
+import dev.coordinator.spring.ApplicationTerm.Stage;
+import dev.coordinator.spring.MethodCaller.OtherCaller;
+import dev.coordinator.spring.MethodCaller.PublishedEvent;
+import dev.coordinator.spring.MethodCaller.StartupStep;
+import dev.coordinator.spring.MethodCaller.SchedulerTick;
+import dev.coordinator.spring.MethodCaller.EnclosingRun;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
@@ -57,49 +63,60 @@ final class MethodGuard {
     Object invoke(MethodInvocation call) throws Throwable {
         MethodSettings method = settingsOf(call);
         ApplicationMembership pool = pools.get(method.pool());
-        ApplicationStart start = pools.latestStart();
-        boolean isNested = !JobCalls.ofThisThread().isEmpty();
-        boolean isJob = method.isScheduled()
-                && (method.isAsync() ? pool.failingJobs().takeTick(method.jobName()) : origins.isTick(method));
+        boolean isTick = origins.isTick(method);
+        MethodCaller caller = callerOf(method, isTick);
+        // Only the scheduler's own runs show whether a job keeps failing.
+        boolean isJob = method.isScheduled() && (method.isAsync() ? pool.failingJobs().takeTick(method.jobName()) : isTick);
         Optional<StartQueue.Place> place = Optional.empty();
         try {
-            if (!isNested) {
-                // A listener of the grant may wait for the call of another thread, so only ticks wait for it.
-                place = start.awaitTurn(
-                        call.getMethod(),
-                        !isRequest(method),
-                        () -> pools.isBefore(
-                                origins.isTick(method)
-                                        ? ApplicationTerm.Stage.PREPARED
-                                        : ApplicationTerm.Stage.ADMITTED,
-                                pool));
-            }
-            if (!isNested
-                    && method.isAsync()
-                    && !origins.isTick(method)
-                    && call.getMethod().getReturnType() == void.class) {
-                start.awaitBeansOf(pool); // Its caller has returned, and can't learn of a refusal.
-            }
+            place = awaitTurn(caller, call, method, pool);
             boolean isPartOfRun = pool.runs().currentEpoch().isPresent();
-            Optional<JobCall> run = pool.runs().begin(method.name(), start.isCallerBeforeBeans());
+            Optional<JobCall> run = pool.runs().begin(method.name(), pools.latestStart().isCallerBeforeBeans());
             if (run.isEmpty()) {
-                skip(call, method, pool, origins.isTick(method));
+                skipOrThrow(caller, call, method, pool);
                 return null;
             }
-            if (!isNested && start.isCallerBeforeBeans() && pools.hasBeans()) {
+            if (caller instanceof StartupStep step && step.precedesBeans() && pools.hasBeans()) {
                 LOG.warn(method.name() + " runs before the PrimaryLifecycle beans have started, because a listener of"
                         + " ContextRefreshedEvent calls it. If it needs them, listen to LeaseGrantedEvent instead");
             }
             return run(call, method, pool, run.get(), isPartOfRun, isJob);
         } catch (NotPrimaryException e) {
-            throw forCaller(e, call, isRequest(method));
+            throw forCaller(e, call, method.handlesRequests() && !isTick);
         } finally {
             place.ifPresent(StartQueue.Place::close);
         }
     }
 
-    private boolean isRequest(MethodSettings method) {
-        return method.handlesRequests() && !origins.isTick(method);
+    private MethodCaller callerOf(MethodSettings method, boolean isTick) {
+        if (!JobCalls.ofThisThread().isEmpty()) {
+            return new EnclosingRun();
+        }
+        if (isTick) {
+            return new SchedulerTick();
+        }
+        boolean precedesBeans = pools.latestStart().isCallerBeforeBeans();
+        if (precedesBeans || origins.isStart()) {
+            return new StartupStep(precedesBeans);
+        }
+        return origins.isEvent(method) ? new PublishedEvent() : new OtherCaller();
+    }
+
+    /** Delays the call while the primary starts what it may need. Returns its place, if it had to queue. */
+    private Optional<StartQueue.Place> awaitTurn(MethodCaller caller, MethodInvocation call, MethodSettings method, ApplicationMembership pool) {
+        ApplicationStart start = pools.latestStart();
+        return switch (caller) {
+            case EnclosingRun _ -> Optional.empty();
+            // A listener of the grant may wait for the call of another thread, so only ticks wait for it.
+            case SchedulerTick _ -> start.awaitTurn(call.getMethod(), true, () -> pools.isBefore(Stage.PREPARED, pool));
+            case StartupStep _, PublishedEvent _, OtherCaller _ -> {
+                Optional<StartQueue.Place> place = start.awaitTurn(call.getMethod(), !method.handlesRequests(), () -> pools.isBefore(Stage.ADMITTED, pool));
+                if (method.isAsync() && isVoid(call)) {
+                    start.awaitBeansOf(pool); // Its caller has returned, and can't learn of a refusal.
+                }
+                yield place;
+            }
+        };
     }
 
     /** Runs on the caller's thread, because a {@code void} method can't throw to its caller from that of an executor. */
@@ -120,7 +137,7 @@ final class MethodGuard {
             // wait.
             boolean mayWait = pool.runs().currentEpoch().isPresent() || start.delays(() -> true);
             if (!(mayWait && pool.isStartingBeans()) && !pool.runs().admits()) {
-                skip(call, method, pool, CallOrigins.isTick());
+                skipOrThrow(callerOf(method, CallOrigins.isTick()), call, method, pool);
                 return null;
             }
         } catch (NotPrimaryException e) {
@@ -140,7 +157,8 @@ final class MethodGuard {
                 key -> MethodSettings.of(AopUtils.getMostSpecificMethod(call.getMethod(), type), type, environment));
     }
 
-    private void skip(MethodInvocation call, MethodSettings method, ApplicationMembership pool, boolean isTick) {
+    /** Handles a call that can't run. A method that has to return a value is never skipped. */
+private void skipOrThrow(MethodCaller caller, MethodInvocation call, MethodSettings method, ApplicationMembership pool) {
         String text = method.name() + " was not run: "
                 + pool.runs()
                         .currentEpoch()
@@ -148,22 +166,22 @@ final class MethodGuard {
                                 ? "the primary of epoch " + epoch + " is stopping, and begins no @Async call"
                                 : "the lease of epoch " + epoch + " has ended")
                         .orElse("this instance doesn't work as the primary of " + pool.name());
-        if (!JobCalls.ofThisThread().isEmpty()) {
-            throw new NotPrimaryException(text);
-        }
-        boolean isStart = origins.isStart() || pools.latestStart().isCallerBeforeBeans();
-        boolean isEvent = origins.isEvent(method);
-        // Any other caller may be a scheduler, such as Quartz, whose run no instance makes in a failover.
-        if (!isStart && !isEvent && !method.isScheduled() && !method.handlesRequests()) {
+        // Such a call may come from a schedule that the starter doesn't know, whose run no instance makes in a failover.
+        if ((caller instanceof SchedulerTick || caller instanceof OtherCaller) && !method.isScheduled() && !method.isListener() && !method.handlesRequests()) {
             pool.joined().ifPresent(membership -> SkippedRuns.report(membership, method.name()));
         }
-        if (call.getMethod().getReturnType() != void.class || !(isStart || isEvent || isTick)) {
+        if (!isVoid(call)) {
             throw new NotPrimaryException(text);
-        } else if (isStart) {
-            LOG.info(text);
-        } else {
-            LOG.debug(text);
         }
+        switch (caller) {
+            case EnclosingRun _, OtherCaller _ -> throw new NotPrimaryException(text);
+            case StartupStep _ -> LOG.info(text);
+            case SchedulerTick _, PublishedEvent _ -> LOG.debug(text);
+        }
+    }
+
+    private static boolean isVoid(MethodInvocation call) {
+        return call.getMethod().getReturnType() == void.class;
     }
 
     private @Nullable Object run(
