@@ -8,7 +8,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Server that deploys {@link Application} twice, and prints whether the first one is collected: {@code JAR ARGUMENT…}. */
+/** Server that deploys {@link Application} once, and prints whether it is collected afterwards: {@code JAR ARGUMENT…}. */
 final class ApplicationServer {
 
     private static final ReferenceQueue<ClassLoader> COLLECTED = new ReferenceQueue<>();
@@ -16,14 +16,12 @@ final class ApplicationServer {
     private ApplicationServer() {}
 
     public static void main(String[] arguments) throws Exception {
-        WeakReference<ClassLoader> first = deploy(arguments);
-        // Java 17 caches the record class that was linked last, so the latest deployment stays.
-        WeakReference<ClassLoader> unused = deploy(arguments);
-        for (int attempt = 0; attempt < 50 && !first.refersTo(null); attempt++) {
+        WeakReference<ClassLoader> loader = deploy(arguments);
+        for (int attempt = 0; attempt < 50 && !loader.refersTo(null); attempt++) {
             System.gc();
             COLLECTED.remove(500);
         }
-        System.out.println(first.refersTo(null) ? "collected" : "still loaded");
+        System.out.println(loader.refersTo(null) ? "collected" : "still loaded");
     }
 
     private static WeakReference<ClassLoader> deploy(String[] arguments) throws Exception {

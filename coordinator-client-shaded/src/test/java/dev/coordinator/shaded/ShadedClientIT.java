@@ -70,6 +70,10 @@ final class ShadedClientIT {
                     local.endpoint());
 
             assertThat(output.lines()).containsExactly("primary 7", "primary 7", "primary 7");
+            assertThat(folder.resolve("errors"))
+                    .as("warnings, also of the JVM")
+                    .content()
+                    .doesNotContain("WARNING");
         }
     }
 
@@ -88,7 +92,7 @@ final class ShadedClientIT {
                     certificate.toString(),
                     "tls:" + node.endpoint());
 
-            assertThat(output.lines()).containsExactly("primary 7", "primary 7", "collected");
+            assertThat(output.lines()).containsExactly("primary 7", "collected");
         }
     }
 
@@ -98,10 +102,14 @@ final class ShadedClientIT {
             assertThat(content.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName))
                     .contains(
                             "dev/coordinator/client/Coordinator.class",
+                            "dev/coordinator/job/internal/JobPlanner.class",
+                            "dev/coordinator/client/shaded/text/internal/PemFile.class",
                             "META-INF/LICENSE",
                             "META-INF/licences/THIRD-PARTY.md")
                     .allMatch(name -> name.startsWith("dev/coordinator/client/")
+                            // The starter uses these two by their own names.
                             || name.startsWith("dev/coordinator/time/")
+                            || name.startsWith("dev/coordinator/job/internal/")
                             || name.matches("META-INF/(MANIFEST.MF|LICENSE|NOTICE)")
                             || name.matches("META-INF/(licences|native-image/dev.coordinator)/.+")
                             || name.matches(
@@ -155,7 +163,7 @@ final class ShadedClientIT {
                 try (JarFile content = new JarFile(library)) {
                     content.stream()
                             .map(ZipEntry::getName)
-                            .filter(name -> name.matches("(io|com/google|dev/coordinator/v1)/[^$]+\\.class"))
+                            .filter(name -> name.matches("(io|com/google|dev/coordinator/(v1|text))/[^$]+\\.class"))
                             .forEach(names::add);
                 }
             }

@@ -53,6 +53,7 @@ final class KitJarIT {
 
         assertThat(process.exitValue()).as(Files.readString(errors)).isZero();
         assertThat(output).hasContent("OptionalLong[1] OptionalLong.empty\nOptionalLong.empty OptionalLong[2]");
+        assertThat(errors).as("warnings, also of the JVM").content().doesNotContain("WARNING");
     }
 
     @Test

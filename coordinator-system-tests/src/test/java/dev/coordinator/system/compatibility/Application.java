@@ -37,6 +37,13 @@ public final class Application implements AutoCloseable {
         }
     }
 
+    /** Java for which an application is compiled, and on which it runs. */
+    record Jvm(Path home, int release) {
+
+        static final Jvm PRESENT = new Jvm(
+                Path.of(System.getProperty("java.home")), Runtime.version().feature());
+    }
+
     private static final int MAX_IDLE_CHECKS = 240;
     private static final int IDLE_MILLIS = 20;
 
@@ -52,10 +59,16 @@ public final class Application implements AutoCloseable {
     public static Application start(
             Source source, List<Path> compiledWith, List<Path> runWith, Path parent, List<String> arguments)
             throws IOException {
+        return start(Jvm.PRESENT, source, compiledWith, runWith, parent, arguments);
+    }
+
+    static Application start(
+            Jvm jvm, Source source, List<Path> compiledWith, List<Path> runWith, Path parent, List<String> arguments)
+            throws IOException {
         Path folder = Files.createTempDirectory(parent, "application");
-        compile(List.of(BuildFiles.ROOT.resolve(source.file)), compiledWith, folder);
-        List<String> command = new ArrayList<>(
-                javaCommand(Stream.concat(Stream.of(folder), runWith.stream()).toList(), source.mainClass));
+        compile(jvm, List.of(BuildFiles.ROOT.resolve(source.file)), compiledWith, folder);
+        List<String> command = new ArrayList<>(javaCommand(
+                jvm, Stream.concat(Stream.of(folder), runWith.stream()).toList(), source.mainClass));
         command.addAll(arguments);
         return start(command, Map.of(), folder);
     }
@@ -70,9 +83,15 @@ public final class Application implements AutoCloseable {
         return new Application(builder.start(), output);
     }
 
-    static void compile(List<Path> sources, List<Path> classPath, Path folder) {
+    static void compile(Jvm jvm, List<Path> sources, List<Path> classPath, Path folder) {
         String[] arguments = Stream.concat(
-                        Stream.of("-proc:none", "-classpath", text(classPath.stream()), "-d", folder.toString()),
+                        Stream.of(
+                                "-proc:none",
+                                "--release=" + jvm.release(),
+                                "-classpath",
+                                text(classPath.stream()),
+                                "-d",
+                                folder.toString()),
                         sources.stream().map(Path::toString))
                 .toArray(String[]::new);
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
@@ -82,9 +101,9 @@ public final class Application implements AutoCloseable {
                 .isZero();
     }
 
-    static List<String> javaCommand(List<Path> classPath, String mainClass) {
+    static List<String> javaCommand(Jvm jvm, List<Path> classPath, String mainClass) {
         return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                jvm.home().resolve("bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-classpath",
@@ -120,6 +139,11 @@ public final class Application implements AutoCloseable {
             }
             before = used;
         }
+    }
+
+    /** Asks the process to shut down. */
+    void terminate() {
+        process.destroy();
     }
 
     int awaitExitStatus() {

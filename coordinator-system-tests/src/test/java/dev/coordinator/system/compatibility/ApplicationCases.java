@@ -1,9 +1,11 @@
 package dev.coordinator.system.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.system.compatibility.Application.Jvm;
 import dev.coordinator.system.compatibility.Application.Source;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
@@ -17,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /** Factory of the tests that run applications against two real nodes: with TCP, TLS and a Unix domain socket. */
@@ -30,9 +33,10 @@ final class ApplicationCases implements AutoCloseable {
     private int pools;
 
     /** @param projects all that the tests will use */
-    ApplicationCases(Path folder, Collection<Project> projects) throws IOException, InterruptedException {
+    ApplicationCases(Path folder, Publication libraries, Collection<Project> projects)
+            throws IOException, InterruptedException {
         this.folder = folder;
-        classPaths = Project.resolve(projects, Files.createDirectory(folder.resolve("projects")));
+        classPaths = Project.resolve(projects, libraries, Files.createDirectory(folder.resolve("projects")));
         try {
             startNodes();
         } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -49,8 +53,11 @@ final class ApplicationCases implements AutoCloseable {
                 .startOne(Files.createDirectory(folder.resolve("plain"))));
         nodes.add(
                 ClusterSpec.nodes(1).withTls(new TestAuthority("An authority")).startOne(secured));
-        endpoints.addAll(
-                List.of(nodes.get(0).api(), "unix:" + socket, nodes.get(1).api() + "=" + secured.resolve("ca.crt")));
+        // TLS comes first, because its settings use Netty before the client has checked it.
+        endpoints.addAll(List.of(
+                nodes.getLast().api() + "=" + secured.resolve("ca.crt"),
+                nodes.getFirst().api(),
+                "unix:" + socket));
     }
 
     /** Only the version of our library was raised. */
@@ -58,17 +65,60 @@ final class ApplicationCases implements AutoCloseable {
         return dynamicTest("compiled for " + release + ", runs on the present " + project, () -> {
             try (Application application = start(project, classPath(project))) {
                 application.awaitPrimary();
+                if (project.library() != Library.CLIENT) {
+                    assertThat(application.output())
+                            .as("warnings of the JVM")
+                            .doesNotContainPattern("(?m)^WARNING: (A |sun\\.|java\\.)");
+                }
+            }
+        });
+    }
+
+    /** The starter lacks nothing else there. */
+    DynamicTest warnsOfMissingHealth(Project project) {
+        return dynamicTest(project + " warns that it has no health indicator", () -> {
+            try (Application application = start(project, classPath(project))) {
+                application.awaitPrimary();
+                assertThat(application.output()).contains("the health indicator 'coordinator' is missing");
             }
         });
     }
 
     /** Only the nodes were upgraded. */
-    DynamicTest withReleasedClient(Project project) {
-        return dynamicTest(project + " of " + release + " works with the present nodes", () -> {
-            try (Application application = start(project, release.replaceIn(classPath(project)))) {
+    DynamicTest withReleasedClient(Project project, Jvm jvm) {
+        return dynamicTest(project + " of " + release + " works on Java " + jvm.release(), () -> {
+            List<Path> classPath = classPath(project);
+            try (Application application =
+                    Application.start(jvm, Source.CLIENT, classPath, classPath, folder, clientArguments())) {
                 application.awaitPrimary();
             }
         });
+    }
+
+    /**
+     * Only the nodes were upgraded. The project supplies the release's client and Spring Boot.
+     *
+     * @param resources those of the starter, which the release's jar in this repository lacks
+     */
+    DynamicTest withReleasedStarter(Project project, Path resources, Jvm jvm) {
+        return dynamicTest(
+                "the starter of " + release + " hands over on Java " + jvm.release() + " with " + project.versions(),
+                () -> {
+                    List<Path> classPath = new ArrayList<>(classPath(project));
+                    classPath.addAll(List.of(release.jar(Library.STARTER), resources));
+                    List<String> arguments = starterArguments();
+                    try (Application first =
+                            Application.start(jvm, Source.SPRING, classPath, classPath, folder, arguments)) {
+                        first.awaitPrimary();
+                        try (Application second =
+                                Application.start(jvm, Source.SPRING, classPath, classPath, folder, arguments)) {
+                            await("a standby").until(() -> second.output().contains("has joined as a standby"));
+                            assertThat(second.output()).doesNotContain("primary epoch=");
+                            first.terminate();
+                            second.awaitPrimary();
+                        }
+                    }
+                });
     }
 
     DynamicTest failsWhenBuilt(Project project) {
@@ -98,27 +148,27 @@ final class ApplicationCases implements AutoCloseable {
             assertThat(application.awaitExitStatus()).isEqualTo(1);
             assertThat(application.output())
                     .contains("Exception in thread \"main\" java.lang.IllegalStateException")
-                    .contains("can't load its transport", "CoordinatorBuilder.connect");
+                    .contains("can't load its transport", "coordinator-client-shaded", "CoordinatorBuilder.connect");
         }
     }
 
     private Application start(Project project, List<Path> runWith) throws IOException {
         List<Path> compiledWith = release.replaceIn(classPath(project));
-        String pool = "pool" + ++pools;
-        List<String> arguments = new ArrayList<>();
-        Source source = switch (project.library()) {
-            case CLIENT, SHADED_CLIENT -> {
-                arguments.addAll(List.of(pool, "PT5S"));
-                arguments.addAll(endpoints);
-                yield Source.CLIENT;
-            }
-            case STARTER -> {
-                arguments.addAll(List.of("--coordinator.endpoints=" + endpoints.get(0), "--coordinator.pool=" + pool));
-                yield Source.SPRING;
-            }
-            case TEST_KIT -> Source.KIT;
+        return switch (project.library()) {
+            case CLIENT, SHADED_CLIENT ->
+                Application.start(Source.CLIENT, compiledWith, runWith, folder, clientArguments());
+            case STARTER -> Application.start(Source.SPRING, compiledWith, runWith, folder, starterArguments());
+            case TEST_KIT -> Application.start(Source.KIT, compiledWith, runWith, folder, List.of());
         };
-        return Application.start(source, compiledWith, runWith, folder, arguments);
+    }
+
+    private List<String> clientArguments() {
+        return Stream.concat(Stream.of("pool" + ++pools, "PT5S"), endpoints.stream())
+                .toList();
+    }
+
+    private List<String> starterArguments() {
+        return List.of("--coordinator.endpoints=" + nodes.getFirst().api(), "--coordinator.pool=pool" + ++pools);
     }
 
     private List<Path> classPath(Project project) {

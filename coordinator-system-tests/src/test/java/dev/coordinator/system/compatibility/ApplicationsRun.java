@@ -1,8 +1,6 @@
 package dev.coordinator.system.compatibility;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -11,42 +9,63 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Applications that are compiled against the latest release run with the present libraries and nodes, with all {@link
- * Versions}. The plain client of that release runs against the present nodes.
+ * Applications that are compiled against the latest release run with the present libraries and nodes, with many {@link
+ * Versions}. Where the plain client can't work, it fails at once, and the shaded client works.
  */
 @Tag("applications")
 final class ApplicationsRun {
 
-    private static final List<Project> CONFLICTING = List.of(
-            new Project(Library.CLIENT, Versions.CONFLICTING), new Project(Library.CLIENT, Versions.OWN_NETTY_4_1));
+    private static final List<Versions> FIT_FOR_PLAIN_CLIENT = List.of(
+            Versions.UNMANAGED,
+            Versions.NETTY_4_2,
+            Versions.GRPC_1_75,
+            Versions.GRPC_1_86,
+            Versions.SPRING_BOOT_4_AND_OUR_PROTOBUF,
+            Versions.OWN_NETTY_4_2,
+            Versions.OWN_NETTY_4_2_HTTP,
+            Versions.OWN_GRPC_1_82,
+            Versions.OWN_GRPC_1_86,
+            Versions.OWN_GRPC_1_82_SERVICES,
+            Versions.OWN_GRPC_1_86_SERVICES,
+            Versions.OWN_GRPC_1_86_STUBS,
+            Versions.OWN_GRPC_1_86_SHADED);
+
+    /** These have Netty 4.1, or an older Protocol Buffers. */
+    private static final List<Versions> TOO_OLD_FOR_PLAIN_CLIENT = List.of(
+            Versions.NETTY_4_1,
+            Versions.OWN_NETTY_4_1,
+            Versions.PROTOBUF_3,
+            Versions.PROTOBUF_4_36,
+            Versions.SPRING_BOOT_3,
+            Versions.SPRING_BOOT_4,
+            Versions.QUARKUS_3,
+            Versions.MICRONAUT_4);
 
     @TestFactory
     Stream<DynamicTest> applicationsOfTheLatestReleaseKeepWorking(@TempDir Path folder) throws Exception {
-        List<Project> projects = projects();
-        ApplicationCases tests = new ApplicationCases(folder, projects);
-        List<DynamicTest> all =
-                new ArrayList<>(CONFLICTING.stream().map(tests::failsWhenBuilt).toList());
-        for (Versions versions : List.of(Versions.UNMANAGED, Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4)) {
-            all.add(tests.withReleasedClient(new Project(Library.CLIENT, versions)));
-        }
-        projects.stream()
-                .filter(project -> !CONFLICTING.contains(project))
-                .forEach(project -> all.add(tests.withPresentLibrary(project)));
-        return all.stream().onClose(tests::close);
+        List<Project> failing = projects(Library.CLIENT, TOO_OLD_FOR_PLAIN_CLIENT);
+        List<Project> working = Stream.of(
+                        projects(Library.CLIENT, FIT_FOR_PLAIN_CLIENT),
+                        projects(Library.SHADED_CLIENT, TOO_OLD_FOR_PLAIN_CLIENT),
+                        projects(
+                                Library.STARTER,
+                                List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4_0, Versions.SPRING_BOOT_4)),
+                        projects(
+                                Library.TEST_KIT,
+                                List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4, Versions.PROTOBUF_3)))
+                .flatMap(List::stream)
+                .toList();
+        ApplicationCases tests = new ApplicationCases(
+                folder,
+                Publication.PRESENT,
+                Stream.concat(failing.stream(), working.stream()).toList());
+        return Stream.concat(
+                        failing.stream().map(tests::failsWhenBuilt),
+                        working.stream().map(tests::withPresentLibrary))
+                .onClose(tests::close);
     }
 
-    /** The other libraries contain gRPC and Netty under other names, so a few versions are enough for them. */
-    private static List<Project> projects() {
-        List<Project> projects = new ArrayList<>();
-        EnumSet.complementOf(EnumSet.of(Versions.SPRING_BOOT_4_BROKERS))
-                .forEach(versions -> projects.add(new Project(Library.CLIENT, versions)));
-        for (Versions boot : List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4_0, Versions.SPRING_BOOT_4)) {
-            projects.add(new Project(Library.STARTER, boot));
-        }
-        for (Versions versions : List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4, Versions.CONFLICTING)) {
-            projects.add(new Project(Library.SHADED_CLIENT, versions));
-            projects.add(new Project(Library.TEST_KIT, versions));
-        }
-        return projects;
+    private static List<Project> projects(Library library, List<Versions> versions) {
+        return versions.stream().map(each -> new Project(library, each)).toList();
     }
 }

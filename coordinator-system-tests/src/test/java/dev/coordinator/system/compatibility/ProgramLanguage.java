@@ -108,12 +108,15 @@ enum ProgramLanguage {
 
     private static Launcher compile(String mainClass, List<String> sources, List<Path> libraries, Path folder) {
         Application.compile(
-                sources.stream().map(name -> SOURCES.resolve(name + ".java")).toList(), libraries, folder);
+                Application.Jvm.PRESENT,
+                sources.stream().map(name -> SOURCES.resolve(name + ".java")).toList(),
+                libraries,
+                folder);
         List<Path> classPath = new ArrayList<>(libraries);
         classPath.add(folder);
         // A broker keeps its data in the temporary folder.
         return new Launcher(
-                Application.javaCommand(classPath, mainClass),
+                Application.javaCommand(Application.Jvm.PRESENT, classPath, mainClass),
                 Map.of("JDK_JAVA_OPTIONS", "\"-Djava.io.tmpdir=" + folder + "\""));
     }
 }

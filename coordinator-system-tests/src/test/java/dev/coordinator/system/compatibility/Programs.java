@@ -66,6 +66,7 @@ final class Programs implements AutoCloseable {
                 languages.stream()
                         .flatMap(language -> language.project().stream())
                         .toList(),
+                Publication.PRESENT,
                 Files.createDirectory(folder.resolve("projects")));
         node = ClusterSpec.nodes(1).startOne(Files.createDirectory(folder.resolve("node")));
     }
@@ -104,7 +105,7 @@ final class Programs implements AutoCloseable {
             String pool = row.situation().program() + "-" + ++pools;
             starts.acquire();
             CompletableFuture<Void> started = new CompletableFuture<>();
-            Future<?> unused = started.thenRun(starts::release);
+            var _ = started.thenRun(starts::release);
             runs.put(row, threads.submit(() -> {
                 try {
                     return run(row, launcher, pool, started);

@@ -16,15 +16,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Maven project of an application that depends on one of the present libraries. */
+/** Maven project of an application that depends on one of our libraries. */
 record Project(Library library, Versions versions) {
 
     /** Lets Maven resolve the class paths, in one run. */
-    static Map<Project, List<Path>> resolve(Collection<Project> projects, Path folder)
+    static Map<Project, List<Path>> resolve(Collection<Project> projects, Publication libraries, Path folder)
             throws IOException, InterruptedException {
         for (Project project : projects) {
             Files.writeString(
-                    Files.createDirectories(folder.resolve(project.name())).resolve("pom.xml"), project.pom());
+                    Files.createDirectories(folder.resolve(project.name())).resolve("pom.xml"),
+                    project.pom(libraries.version()));
         }
         String modules = projects.stream()
                 .map(project -> "<module>" + project.name() + "</module>")
@@ -34,6 +35,7 @@ record Project(Library library, Versions versions) {
 
         runMaven(
                 folder,
+                libraries,
                 "-Dmdep.outputFile=class-path",
                 "org.apache.maven.plugins:maven-dependency-plugin:"
                         + BuildFiles.property("maven-dependency-plugin.version") + ":build-classpath");
@@ -49,13 +51,14 @@ record Project(Library library, Versions versions) {
     }
 
     /**
-     * Runs Maven in a folder. It gets a local repository of its own, so that the present
+     * Runs Maven in a folder. It gets a local repository of its own, so that our
      * libraries aren't installed on this machine, and looks into this build's repository before it downloads anything.
      */
-    static void runMaven(Path folder, String... arguments) throws IOException, InterruptedException {
+    static void runMaven(Path folder, Publication libraries, String... arguments)
+            throws IOException, InterruptedException {
         Path maven = InstalledTools.require("mvn");
         Path repository = folder.resolve("repository");
-        BuildFiles.installInto(repository);
+        libraries.installInto(repository);
         Path output = folder.resolve("maven.log");
         List<String> words = new ArrayList<>(
                 List.of(maven.toString(), "--batch-mode", "--quiet", "-Dmaven.repo.local=" + repository));
@@ -80,8 +83,8 @@ record Project(Library library, Versions versions) {
         return library + "-" + versions;
     }
 
-    private String pom() {
-        String own = Versions.dependency("dev.coordinator:" + library.artifact + ":" + BuildFiles.VERSION, "");
+    private String pom(String version) {
+        String own = Versions.dependency("dev.coordinator:" + library.artifact + ":" + version, "");
         String framework = library == Library.STARTER
                 ? Versions.dependency("org.springframework.boot:spring-boot-starter", "")
                 : "";

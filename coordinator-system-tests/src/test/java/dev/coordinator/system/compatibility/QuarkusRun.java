@@ -66,8 +66,8 @@ final class QuarkusRun {
             Files.copy(SOURCES.resolve(name), sources.resolve(name));
         }
         String content = """
-                <properties><maven.compiler.source>17</maven.compiler.source>
-                  <maven.compiler.target>17</maven.compiler.target></properties>
+                <properties><maven.compiler.source>25</maven.compiler.source>
+                  <maven.compiler.target>25</maven.compiler.target></properties>
                 <dependencyManagement><dependencies><dependency>
                   <groupId>io.quarkus</groupId><artifactId>quarkus-bom</artifactId><version>%s</version>
                   <type>pom</type><scope>import</scope>
@@ -78,7 +78,8 @@ final class QuarkusRun {
                         Versions.dependency("io.quarkus:quarkus-scheduler", ""),
                         Versions.dependency("dev.coordinator:coordinator-client-shaded:" + BuildFiles.VERSION, ""));
         Files.writeString(project.resolve("pom.xml"), Project.pom("billing", content));
-        Project.runMaven(project, "compile", "io.quarkus:quarkus-maven-plugin:" + QUARKUS + ":build");
+        Project.runMaven(
+                project, Publication.PRESENT, "compile", "io.quarkus:quarkus-maven-plugin:" + QUARKUS + ":build");
         return project.resolve("target/quarkus-app/quarkus-run.jar");
     }
 

@@ -13,8 +13,8 @@ record Release(String version) {
     }
 
     /**
-     * Returns a class path in which this release's classes replace the present ones. The generated messages stay: the
-     * present ones have all fields of a release, and its client sets only those that it knows.
+     * Returns a class path in which this release's classes replace the present ones. It is only fit for
+     * compiling, because the jars lack what the libraries contain or depend on.
      */
     List<Path> replaceIn(List<Path> classPath) {
         List<Library> replaced = Stream.of(Library.values())
@@ -26,7 +26,7 @@ record Release(String version) {
                 .toList();
     }
 
-    private Path jar(Library library) {
+    Path jar(Library library) {
         return Path.of("src/test/api", version, library.artifact + ".jar").toAbsolutePath();
     }
 

@@ -160,7 +160,6 @@ final class SpringColumns {
         stage.awaitEvent("began");
     }
 
-
     /** The record says that the job was due a minute ago. */
     private static void missedRun(WorkStage stage) throws Exception {
         stage.awaitRival(); // It creates the pool.

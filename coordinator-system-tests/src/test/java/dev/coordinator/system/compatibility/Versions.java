@@ -12,9 +12,14 @@ enum Versions {
     NETTY_4_2(bom("io.netty:netty-bom:4.2.22.Final"), ""),
     GRPC_1_75(bom("io.grpc:grpc-bom:1.75.0"), ""),
     GRPC_1_86(bom("io.grpc:grpc-bom:1.86.0"), ""),
-    PROTOBUF_3(bom("com.google.protobuf:protobuf-bom:" + BuildFiles.property("protoc.version")), ""),
-    /** An application that overrides the gRPC of Spring Boot. */
-    SPRING_BOOT_3_AND_GRPC_1_82(bom("io.grpc:grpc-bom:1.82.4") + SPRING_BOOT_3.managed, ""),
+    PROTOBUF_3(protobuf("3.25.9"), ""),
+    /** Generated code refuses even the previous minor release. */
+    PROTOBUF_4_36(protobuf("4.36.2"), ""),
+    /** An application that overrides the Protocol Buffers of Spring Boot, as the manual tells it to. */
+    SPRING_BOOT_4_AND_OUR_PROTOBUF(protobuf(BuildFiles.property("protobuf.version")) + SPRING_BOOT_4.managed, ""),
+    SPRING_BOOT_3_ACTUATOR(
+            SPRING_BOOT_3.managed, dependency("org.springframework.boot:spring-boot-starter-actuator", "")),
+    SPRING_BOOT_4_ACTUATOR(SPRING_BOOT_4.managed, SPRING_BOOT_3_ACTUATOR.dependencies),
 
     // Without a BOM, Maven mixes the application's versions of some modules with the client's versions of the others.
     /** Modules of Netty 4.1 and 4.2 don't work together. */
@@ -35,10 +40,7 @@ enum Versions {
             dependency("org.springframework.boot:spring-boot-starter-activemq", "")
                     + dependency("org.apache.activemq:activemq-broker", "")
                     + dependency("org.springframework.boot:spring-boot-starter-kafka", "")
-                    + dependency("org.springframework.kafka:spring-kafka-test", "")),
-
-    /** This gRPC needs Netty 4.2, so no release of the plain client has worked with it. */
-    CONFLICTING(GRPC_1_86.managed + NETTY_4_1.managed, "");
+                    + dependency("org.springframework.kafka:spring-kafka-test", ""));
 
     /** Elements for {@code dependencyManagement}. */
     final String managed;
@@ -53,6 +55,10 @@ enum Versions {
 
     private static String springBoot(String version) {
         return bom("org.springframework.boot:spring-boot-dependencies:" + version);
+    }
+
+    private static String protobuf(String version) {
+        return bom("com.google.protobuf:protobuf-bom:" + version);
     }
 
     private static String bom(String coordinates) {

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Pool of one trial. The program is its instance "a". The test plays the operator, and a rival instance. */
@@ -102,7 +101,7 @@ final class WorkStage implements AutoCloseable {
     /** Doesn't wait for the result, which the history shows. */
     void beginSwitchover() throws IOException {
         tell("move");
-        Future<?> unused = operator.submit(() -> send("POST", ":switchOver", "{\"to\": \"rival\"}"));
+        var _ = operator.submit(() -> send("POST", ":switchOver", "{\"to\": \"rival\"}"));
     }
 
     /** @param path what follows that of the pool */
