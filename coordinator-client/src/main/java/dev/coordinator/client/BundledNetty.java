@@ -21,9 +21,9 @@ final class BundledNetty {
     /** Call it before Netty is loaded, which would add a permanent listener to Java's Flight Recorder. */
     static void configure() {
         if (IS_BUNDLED) {
-System.getProperties().putIfAbsent(JFR_ENABLED, "false");
-System.getProperties().putIfAbsent(MACHINE_ID, "00:00:00:00:00:01");
-}
+            System.getProperties().putIfAbsent(JFR_ENABLED, "false");
+            System.getProperties().putIfAbsent(MACHINE_ID, "00:00:00:00:00:01");
+        }
     }
 
     /** Removes what Netty has stored in the current thread, which may outlive the application. */

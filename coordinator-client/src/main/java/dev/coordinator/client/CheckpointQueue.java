@@ -159,10 +159,7 @@ final class CheckpointQueue {
                 rejection(Reason.UPGRADE_NOT_FINALIZED, message, mayBeApplied);
             case CHECKPOINT_OUTCOME_UNSPECIFIED ->
                 response.getEpoch() == epoch.number()
-                        ? rejection(
-                                Reason.REJECTED,
-                                "the node has ignored the write. Upgrade the node",
-                                isRepeated())
+                        ? rejection(Reason.REJECTED, "the node has ignored the write. Upgrade it first", isRepeated())
                         : ended;
             case UNRECOGNIZED -> failure(Reason.OUTCOME_UNKNOWN, message);
         };

@@ -22,7 +22,8 @@ final class ClientEventLoop implements EventLoop {
 
     ClientEventLoop(Time time) {
         this.time = time;
-        this.executor = time.newScheduler(Thread.ofPlatform().name("coordinator-client").daemon().factory());
+        this.executor = time.newScheduler(
+                Thread.ofPlatform().name("coordinator-client").daemon().factory());
     }
 
     @Override

@@ -62,7 +62,9 @@ public final class ConnectionFile {
         site = text.value("site");
         nodeSites = nodeSites(name, text, endpoints.size());
         // Readers of PEM files ignore the text around a certificate.
-        tls = file.isPresent() && ConnectionText.isPem(content) ? ClientTls.trusting(file.get()) : ClientTls.trustingPem(String.join("\n", certificates));
+        tls = file.isPresent() && ConnectionText.isPem(content)
+                ? ClientTls.trusting(file.get())
+                : ClientTls.trustingPem(String.join("\n", certificates));
         token = ClientToken.from(() -> file.map(path -> value(name, new ConnectionText(textOf(path)), "token"))
                 .orElse(firstToken));
     }

@@ -1,13 +1,13 @@
 package dev.coordinator.client;
 
 import com.google.common.collect.Comparators;
-import java.nio.file.Path;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.NodeProbe;
 import io.grpc.ManagedChannel;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -149,7 +148,8 @@ final class ConnectionManager implements ConnectionListener {
         if (closed || endpoint().equals(endpoints.getFirst())) {
             nextProbe = ClockDeadline.NEVER;
         } else if (nextProbe.equals(ClockDeadline.NEVER)) {
-            nextProbe = now.after(endpoints.getFirst() instanceof UnixEndpoint ? Duration.ZERO : NodeProbe.pause(random));
+            nextProbe =
+                    now.after(endpoints.getFirst() instanceof UnixEndpoint ? Duration.ZERO : NodeProbe.pause(random));
         } else if (now.isPast(nextProbe) && probed.isEmpty() && hasWorkingStream()) {
             nextProbe = ClockDeadline.NEVER;
             ManagedChannel channel = channelFactory.apply(endpoints.getFirst());
@@ -355,9 +355,12 @@ final class ConnectionManager implements ConnectionListener {
         private static String hint(Endpoint endpoint, String reason) {
             boolean isOtherProtocol = reason.contains(RequestFailure.NOT_HTTP_2) || reason.contains("http2 exception");
             return switch (endpoint) {
-                case TcpEndpoint _ when isOtherProtocol -> ". If this is the HTTP port (7402 by default), use the gRPC port (7400)";
-                case UnixEndpoint(Path path) when isOtherProtocol || path.endsWith("http.sock") ->
-                    " (the Java client needs the agent's socket for gRPC, unix:" + path.resolveSibling("api.sock") + ")";
+                case TcpEndpoint _
+                when isOtherProtocol -> ". If this is the HTTP port (7402 by default), use the gRPC port (7400)";
+                case UnixEndpoint(Path path)
+                when isOtherProtocol || path.endsWith("http.sock") ->
+                    " (the Java client needs the agent's socket for gRPC, unix:" + path.resolveSibling("api.sock")
+                            + ")";
                 case TcpEndpoint _, UnixEndpoint _ -> "";
             };
         }

@@ -65,7 +65,7 @@ final class ConnectionText {
     Optional<String> value(String key) {
         Matcher line = Pattern.compile("(?m)^\\h*" + key + "\\h*=(.*)$").matcher(text);
         String value = line.find() ? unquoted(line.group(1).replaceFirst("(?<=\\S)\\h+#.*", "")) : "";
-return value.isEmpty() ? Optional.empty() : Optional.of(value);
+        return value.isEmpty() ? Optional.empty() : Optional.of(value);
     }
 
     /** Returns the certificates in PEM format. */

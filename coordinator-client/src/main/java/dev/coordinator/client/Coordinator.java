@@ -202,8 +202,7 @@ public final class Coordinator implements AutoCloseable {
         InstanceIncarnation instanceIncarnation = membership.instanceIncarnation();
         synchronized (memberships) {
             requireRoomFor(instanceIncarnation);
-            DefaultMembership earlier =
-                    memberships.put(key(instanceIncarnation), membership);
+            DefaultMembership earlier = memberships.put(key(instanceIncarnation), membership);
             if (earlier != null) {
                 replaced.add(earlier);
                 var _ = earlier.termination().thenRun(() -> replaced.remove(earlier));
@@ -217,8 +216,7 @@ public final class Coordinator implements AutoCloseable {
                 throw new IllegalStateException(
                         closed ? "the client is closed" : "a client has at most " + MAX_MEMBERSHIPS + " memberships");
             }
-            DefaultMembership earlier =
-                    memberships.get(key(instanceIncarnation));
+            DefaultMembership earlier = memberships.get(key(instanceIncarnation));
             if (earlier != null && earlier.status().role() != MemberRole.SUPERSEDED) {
                 throw new IllegalArgumentException("this client has already joined as " + instanceIncarnation);
             }
@@ -278,22 +276,26 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private void forget(DefaultMembership membership) {
-        memberships.remove(
-                key(membership.instanceIncarnation()),
-                membership);
+        memberships.remove(key(membership.instanceIncarnation()), membership);
     }
 
     private static String key(InstanceIncarnation instance) {
-return key(instance.pool(), instance.instanceId());
-}
+        return key(instance.pool(), instance.instanceId());
+    }
 
-/** Names contain no spaces, so the key is unambiguous. */
+    /** Names contain no spaces, so the key is unambiguous. */
     private static String key(String pool, String instanceId) {
         return pool + " " + instanceId;
     }
 
     private static ExecutorService newCallbackThreads() {
-        return new ThreadPoolExecutor(0, MAX_MEMBERSHIPS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofPlatform().name("coordinator-callback").daemon().factory());
+        return new ThreadPoolExecutor(
+                0,
+                MAX_MEMBERSHIPS,
+                10,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                Thread.ofPlatform().name("coordinator-callback").daemon().factory());
     }
 
     private final class MembershipDispatcher implements ConnectionManager.MembershipCallbacks {

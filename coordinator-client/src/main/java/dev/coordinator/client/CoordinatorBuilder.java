@@ -1,7 +1,6 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.internal.BuilderMethods;
-import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.internal.OwnSite;
@@ -40,7 +39,10 @@ public final class CoordinatorBuilder {
 
     // For the other modules, which can't call what isn't public.
     static {
-        BuilderMethods.register(new BuilderMethods(CoordinatorBuilder::time, CoordinatorBuilder::standalone, simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation)));
+        BuilderMethods.register(new BuilderMethods(
+                CoordinatorBuilder::time,
+                CoordinatorBuilder::standalone,
+                simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation)));
     }
 
     CoordinatorBuilder(List<Endpoint> endpoints) {

@@ -190,7 +190,6 @@ final class DefaultMembership
         return jobChannel;
     }
 
-
     @Override
     public void runSkipped(String job) {
         skippedJobs.add(job);
@@ -277,7 +276,7 @@ final class DefaultMembership
     public void onFailure(long seq, RequestFailure requestFailure) {
         LOG.log(Level.DEBUG, "{0} seq={1} {2}", instanceIncarnation, seq, requestFailure);
         switch (requestFailure) {
-            case RequestFailure.RetryLater(String message, _) -> connectionManager.checkInPostponed(message);
+            case RequestFailure.RetryLater postponed -> connectionManager.checkInPostponed(postponed.message());
             case RequestFailure.PermanentRejection rejection -> warnOfRejection(seq, rejection.message());
             case RequestFailure.Unreachable _, RequestFailure.UnknownHandle _ -> {}
         }
@@ -756,8 +755,13 @@ final class DefaultMembership
         if (now.isPast(longStop)) {
             longStop = ClockDeadline.NEVER;
             if (!applicationStopped.isDone()) {
-latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to stop for 10 s, but waits for {2}", instanceIncarnation, stop.epoch(), unfinishedWork()));
-}
+                latestStop.ifPresent(stop -> LOG.log(
+                        Level.WARNING,
+                        "{0} epoch={1} has had to stop for 10 s, but waits for {2}",
+                        instanceIncarnation,
+                        stop.epoch(),
+                        unfinishedWork()));
+            }
         }
     }
 
@@ -889,7 +893,8 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
     private void perform(Effect effect) {
         switch (effect) {
             case Effect.Send(MembershipRequest request) -> send(request);
-            case Effect.SwitchEndpoint(boolean timedOut) -> latestConnection.ifPresent(connection -> connectionManager.reportUnresponsive(connection, timedOut));
+            case Effect.SwitchEndpoint(boolean timedOut) ->
+                latestConnection.ifPresent(connection -> connectionManager.reportUnresponsive(connection, timedOut));
             case Effect.StartApplication(Epoch epoch) -> {
                 listenerNotifier.notifyPrimary(epoch);
                 taskRunners.forEach(runner -> runner.start(epoch));
@@ -898,10 +903,19 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
             }
             case Effect.StopApplication stop -> {
                 stopApplication(stop);
-                LOG.log(Level.INFO, "{0} epoch={1} no longer primary: {2}", instanceIncarnation, stop.epoch(), stop.reason());
+                LOG.log(
+                        Level.INFO,
+                        "{0} epoch={1} no longer primary: {2}",
+                        instanceIncarnation,
+                        stop.epoch(),
+                        stop.reason());
             }
             case Effect.ResumeApplication(Epoch epoch) -> {
-                LOG.log(Level.INFO, "{0} epoch={1} stays primary: the step-down was cancelled", instanceIncarnation, epoch);
+                LOG.log(
+                        Level.INFO,
+                        "{0} epoch={1} stays primary: the step-down was cancelled",
+                        instanceIncarnation,
+                        epoch);
                 listenerNotifier.notifyPrimary(epoch);
                 taskRunners.forEach(runner -> runner.resume(epoch));
             }
@@ -913,9 +927,14 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
             case Effect.NeverAccepted(String message) -> {
                 roleWait.end();
                 listenerNotifier.notifyRejected(message);
-                LOG.log(Level.ERROR, "{0} can never be accepted, and no longer checks in: {1}", instanceIncarnation, message);
+                LOG.log(
+                        Level.ERROR,
+                        "{0} can never be accepted, and no longer checks in: {1}",
+                        instanceIncarnation,
+                        message);
             }
-            case Effect.WriteEnded(PendingWrite write, Optional<CheckpointException> failure) -> endWrite(write, failure);
+            case Effect.WriteEnded(PendingWrite write, Optional<CheckpointException> failure) ->
+                endWrite(write, failure);
             case Effect.Ended _ -> end();
         }
     }
@@ -924,7 +943,8 @@ latestStop.ifPresent(stop -> LOG.log(Level.WARNING, "{0} epoch={1} has had to st
         CheckInConnection connection = connectionManager.current();
         latestConnection = Optional.of(connection);
         MembershipRequest sent = processDeclaration
-                .map(declaration -> declaration.addTo(request, context.host().isUnixSocket().test(connectionManager.endpoint())))
+                .map(declaration ->
+                        declaration.addTo(request, context.host().isUnixSocket().test(connectionManager.endpoint())))
                 .orElse(request);
         if (sent instanceof MembershipRequest.CheckInMessage checkIn) {
             jobChannel.sent(checkIn.seq(), checkIn.reportedState().jobs());

@@ -15,7 +15,6 @@ record GuardedJob(Membership membership, Callable<Boolean> call, BooleanSupplier
 
     private static final BackgroundLog LOG = new BackgroundLog(GuardedJob.class);
 
-
     @Override
     public void run() {
         boolean isNested = isInJob.getAsBoolean();

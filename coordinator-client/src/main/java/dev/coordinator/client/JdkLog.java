@@ -60,6 +60,6 @@ final class JdkLog {
             return false;
         } catch (IllegalStateException exiting) {
             return true;
-        }  
+        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.coordinator.client;
 
-import com.google.common.collect.Lists;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.StartQueue;
@@ -67,10 +66,10 @@ final class JobGate {
         call(job.getClass(), job.getClass(), epoch -> {
             CompletionStage<T> stage = job.start(epoch);
             CompletableFuture<Void> end = new CompletableFuture<>();
-            CompletionStage<?> unused = stage.whenComplete((result, failure) -> end.complete(null));
+            var _ = stage.whenComplete((result, failure) -> end.complete(null));
             Object key = new Object();
             futures.put(key, end);
-            unused = end.thenRun(() -> futures.remove(key));
+            var _ = end.thenRun(() -> futures.remove(key));
             started.set(stage);
         });
         return Optional.ofNullable(started.get());

@@ -52,7 +52,8 @@ sealed interface LocalLease {
     default LeaseReport report() {
         return switch (this) {
             case HeldLease held -> new LeaseReport.Holding(held.epoch());
-            case Stopped(Epoch epoch, boolean release) -> release ? new LeaseReport.Released(epoch) : new LeaseReport.NotHolding();
+            case Stopped(Epoch epoch, boolean release) ->
+                release ? new LeaseReport.Released(epoch) : new LeaseReport.NotHolding();
             case NotHeld _, Stopping _ -> new LeaseReport.NotReported();
         };
     }

@@ -58,9 +58,9 @@ sealed interface MembershipRequest {
         /** Whether responses to earlier requests must be ignored from now on. */
         default boolean voidsEarlierResponses() {
             return switch (this) {
-case NotHolding _, Released _ -> true;
-case NotReported _, Holding _ -> false;
-};
+                case NotHolding _, Released _ -> true;
+                case NotReported _, Holding _ -> false;
+            };
         }
     }
 }

@@ -1,9 +1,5 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.RequestFailure.Unreachable;
-import dev.coordinator.client.RequestFailure.PermanentRejection;
-import dev.coordinator.client.RequestFailure.RetryLater;
-import dev.coordinator.client.RequestFailure.UnknownHandle;
 import com.google.common.collect.Comparators;
 import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
@@ -17,6 +13,10 @@ import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipSnapshot.EpochCheckpoints;
 import dev.coordinator.client.MembershipSnapshot.SignedToken;
 import dev.coordinator.client.MembershipStateMachine.InFlightRequests.SentRequest;
+import dev.coordinator.client.RequestFailure.PermanentRejection;
+import dev.coordinator.client.RequestFailure.RetryLater;
+import dev.coordinator.client.RequestFailure.UnknownHandle;
+import dev.coordinator.client.RequestFailure.Unreachable;
 import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
@@ -358,7 +358,8 @@ final class MembershipStateMachine {
         MemberStatus shown = held.map(lease -> lease.intent() == Intent.STAY ? MemberRole.PRIMARY : MemberRole.DRAINING)
                 .map(status::withRole)
                 .orElseGet(this::statusWithoutLease);
-        return new MembershipSnapshot(held, shown, proof.isRegistered(), signedToken, checkpoints, writableLease(), terms);
+        return new MembershipSnapshot(
+                held, shown, proof.isRegistered(), signedToken, checkpoints, writableLease(), terms);
     }
 
     /** The last response may still name this instance, whose lease has ended since. */
@@ -504,16 +505,18 @@ final class MembershipStateMachine {
     private void applyFailure(LeaseTime now, SentRequest attempt, RequestFailure requestFailure) {
         boolean leavesWithoutLease = leaving && attempt.leaseReport().voidsEarlierResponses();
         switch (requestFailure) {
-            case UnknownHandle _ when attempt.handle() != 0 -> {
+            case UnknownHandle _
+            when attempt.handle() != 0 -> {
                 handle = 0;
                 sendRequest(now);
             }
             case UnknownHandle _ -> retryOrSwitch(now, Duration.ZERO);
-            case RetryLater(_, Duration retryAfter) -> retryOrSwitch(now, retryAfter);
+            case RetryLater postponed -> retryOrSwitch(now, postponed.retryAfter());
             // In these two cases, there is nothing to leave.
             case PermanentRejection _ when leavesWithoutLease -> terminate();
             case Unreachable _ when leavesWithoutLease && !proof.isRegistered() -> terminate();
-            case PermanentRejection rejection when rejection.invalidField() && !proof.isRegistered() && attempt.version() == version -> {
+            case PermanentRejection rejection
+            when rejection.invalidField() && !proof.isRegistered() && attempt.version() == version -> {
                 invalid = true;
                 checkInSchedule.requestFailed(ClockDeadline.NEVER);
                 effects.add(new Effect.NeverAccepted(rejection.message()));
@@ -671,7 +674,11 @@ final class MembershipStateMachine {
         if (reported.getEpoch() == epoch) {
             return Optional.of(reported);
         }
-        return restReason().map(reason -> WorkFailure.newBuilder().setEpoch(epoch).setReason(reason).build());
+        return restReason()
+                .map(reason -> WorkFailure.newBuilder()
+                        .setEpoch(epoch)
+                        .setReason(reason)
+                        .build());
     }
 
     private Duration attemptTimeout(LeaseTime now) {

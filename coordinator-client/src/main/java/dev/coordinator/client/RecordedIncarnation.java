@@ -43,7 +43,6 @@ record RecordedIncarnation(Incarnation incarnation, LockedIncarnations locked, E
         }
     }
 
-
     /** The cluster has registered this incarnation, so the earlier ones need not be superseded again. */
     void registered() {
         if (incarnation.supersedes().isEmpty()) {

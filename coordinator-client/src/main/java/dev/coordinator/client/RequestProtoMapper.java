@@ -1,8 +1,8 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.MembershipRequest.LeaveMessage;
 import dev.coordinator.client.MembershipRequest.CheckInMessage;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
+import dev.coordinator.client.MembershipRequest.LeaveMessage;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.JobReport;

@@ -1,6 +1,5 @@
 package dev.coordinator.client;
 
-import com.google.common.collect.Comparators;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
 import java.io.UncheckedIOException;

@@ -17,15 +17,15 @@ final class SkippedJobs {
 
     private static final int MAX_JOBS = 100;
 
-/** Estimate of the TTL, in leases. A client knows only the lease, which is the TTL without the safety margin. */
-private static final double LEASES_PER_TTL = 1.5;
+    /** Estimate of the TTL, in leases. A client knows only the lease, which is the TTL without the safety margin. */
+    private static final double LEASES_PER_TTL = 1.5;
 
     /** Skipped since the last response. A skip doesn't read the clock, and gets the time of the next response. */
     private final Set<String> recent = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Long> latestSkipNanos = new TreeMap<>();
     /** When a response last named another instance as the primary. */
-private OptionalLong primarySeenNanos = OptionalLong.empty();
+    private OptionalLong primarySeenNanos = OptionalLong.empty();
 
     /** @param job its name, or that of its class */
     void add(String job) {
@@ -62,6 +62,7 @@ private OptionalLong primarySeenNanos = OptionalLong.empty();
      * the skip shows that a primary has lived to make the run.
      */
     private boolean hadLivePrimaryAt(long skipNanos, Duration lease) {
-        return primarySeenNanos.isPresent() && primarySeenNanos.getAsLong() - skipNanos > lease.toNanos() * LEASES_PER_TTL;
+        return primarySeenNanos.isPresent()
+                && primarySeenNanos.getAsLong() - skipNanos > lease.toNanos() * LEASES_PER_TTL;
     }
 }

@@ -1,6 +1,5 @@
 package dev.coordinator.client;
 
-import java.util.SequencedMap;
 import dev.coordinator.client.CheckInConnection.ResponseHandler;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.tls.TlsErrorMessages;
@@ -14,6 +13,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * Connection that carries the requests of all memberships on one stream, and receives requests to check in now.
@@ -77,18 +77,18 @@ final class StreamConnection implements CheckInConnection {
             return;
         }
         AwaitedResponse sent = awaited.remove(response.getId());
-if (sent == null) {
-return;
-}
-            hasResponded = true;
-            listener.responseReceived(this);
-            switch (response.getMessageCase()) {
-                case CHECK_IN -> sent.responseHandler.onCheckIn(sent.seq, response.getCheckIn());
-                case LEAVE -> sent.responseHandler.onLeft(sent.seq);
-                case ERROR -> sent.responseHandler.onFailure(sent.seq, RequestFailure.of(response.getError()));
-                case NUDGE, MESSAGE_NOT_SET ->
-                    sent.responseHandler.onFailure(
-                            sent.seq, new RequestFailure.Unreachable("unknown kind of response")); }
+        if (sent == null) {
+            return;
+        }
+        hasResponded = true;
+        listener.responseReceived(this);
+        switch (response.getMessageCase()) {
+            case CHECK_IN -> sent.responseHandler.onCheckIn(sent.seq, response.getCheckIn());
+            case LEAVE -> sent.responseHandler.onLeft(sent.seq);
+            case ERROR -> sent.responseHandler.onFailure(sent.seq, RequestFailure.of(response.getError()));
+            case NUDGE, MESSAGE_NOT_SET ->
+                sent.responseHandler.onFailure(sent.seq, new RequestFailure.Unreachable("unknown kind of response"));
+        }
     }
 
     private void fail(FailureKind failureKind, String reason) {

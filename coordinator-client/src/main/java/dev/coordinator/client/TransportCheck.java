@@ -1,7 +1,5 @@
 package dev.coordinator.client;
 
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.v1.CheckInRequest;
@@ -12,7 +10,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -70,7 +69,8 @@ final class TransportCheck {
     }
 
     private static void beginCall(ChannelCredentials credentials) {
-        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("coordinator-check", true), NioIoHandler.newFactory());
+        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("coordinator-check", true), NioIoHandler.newFactory());
         try {
             ManagedChannel channel = NettyChannelBuilder.forAddress(
                             InetSocketAddress.createUnresolved("localhost", 1), credentials)
@@ -104,9 +104,10 @@ final class TransportCheck {
     private static IllegalStateException unusable(Throwable failure) {
         return new IllegalStateException(
                 "the Coordinator client can't load its transport: " + Throwables.getRootCause(failure) + ". Depend"
- + " on coordinator-client-shaded instead, which contains its libraries. The plain client needs Netty"
- + " 4.2, and Protocol Buffers 4.37.1 or later. Import io.grpc:grpc-bom to give all modules of gRPC"
- + " one version. If you combine libraries into one jar, merge their files in META-INF/services",
+                        + " on coordinator-client-shaded instead, which contains its libraries. The plain client needs Netty"
+                        + " 4.2, and at least the version of Protocol Buffers that its POM names. Import io.grpc:grpc-bom to"
+                        + " give all modules of gRPC one version. If you combine libraries into one jar, merge their files in"
+                        + " META-INF/services",
                 failure);
     }
 }

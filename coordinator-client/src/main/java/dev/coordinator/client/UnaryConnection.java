@@ -3,9 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.CheckInConnection.ResponseHandler;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.tls.TlsErrorMessages;
-import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
-import dev.coordinator.v1.LeaveResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
@@ -39,10 +37,15 @@ final class UnaryConnection implements CheckInConnection {
         LeaseServiceGrpc.LeaseServiceStub call = stub.withDeadlineAfter(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         long seq = message.seq();
         switch (message) {
-            case MembershipRequest.CheckInMessage checkIn -> call.checkIn(RequestProtoMapper.checkIn(instanceIncarnation, checkIn),
-                    new UnaryObserver<>(response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
-            case MembershipRequest.LeaveMessage leave -> call.leave(RequestProtoMapper.leave(instanceIncarnation, leave),
-                    new UnaryObserver<>(_ -> responseHandler.onLeft(seq), seq, responseHandler));
+            case MembershipRequest.CheckInMessage checkIn ->
+                call.checkIn(
+                        RequestProtoMapper.checkIn(instanceIncarnation, checkIn),
+                        new UnaryObserver<>(
+                                response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
+            case MembershipRequest.LeaveMessage leave ->
+                call.leave(
+                        RequestProtoMapper.leave(instanceIncarnation, leave),
+                        new UnaryObserver<>(_ -> responseHandler.onLeft(seq), seq, responseHandler));
         }
     }
 
@@ -53,15 +56,15 @@ final class UnaryConnection implements CheckInConnection {
 
     private final class UnaryObserver<T> implements StreamObserver<T> {
 
-private final Consumer<T> handler;
-private final long seq;
-private final ResponseHandler responseHandler;
+        private final Consumer<T> handler;
+        private final long seq;
+        private final ResponseHandler responseHandler;
 
-UnaryObserver(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
-this.handler = handler;
-this.seq = seq;
-this.responseHandler = responseHandler;
-}
+        UnaryObserver(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
+            this.handler = handler;
+            this.seq = seq;
+            this.responseHandler = responseHandler;
+        }
 
         @Override
         public void onNext(T response) {

@@ -167,7 +167,7 @@ final class GrpcChannelsTest {
             agent.bind(UnixDomainSocketAddress.of(file));
             ManagedChannel channel = GrpcChannels.openForCheckIns(
                     Endpoint.parse("unix:" + file), InsecureChannelCredentials.create(), Optional.empty());
-            var unused = LeaseServiceGrpc.newFutureStub(channel)
+            var _ = LeaseServiceGrpc.newFutureStub(channel)
                     .checkIn(CheckInRequest.newBuilder().setPool("last-call").build());
             try (SocketChannel connection = agent.accept()) {
                 channel.shutdown();

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Driver of a client in another language, which is a process. */
@@ -60,7 +59,7 @@ final class ProcessWrapperDriver implements WrapperDriver {
     public List<String> perform(String command) {
         // No interrupt ends the read from a pipe.
         CompletableFuture<Process> answered = new CompletableFuture<>();
-        Future<?> unused = answered.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        var _ = answered.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
                 .exceptionally(late -> process.destroyForcibly());
         commands.println(command);
         List<String> lines =

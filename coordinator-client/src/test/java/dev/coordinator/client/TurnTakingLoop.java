@@ -81,7 +81,7 @@ final class TurnTakingLoop implements EventLoop {
 
     @Override
     public void execute(Runnable job) {
-        Future<?> unused = schedule(Duration.ZERO, job);
+        var _ = schedule(Duration.ZERO, job);
     }
 
     @Override

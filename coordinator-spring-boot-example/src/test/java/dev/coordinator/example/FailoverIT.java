@@ -132,7 +132,8 @@ final class FailoverIT {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Djava.io.tmpdir=" + folder,
-                "-cp", System.getProperty("java.class.path"),
+                "-cp",
+                System.getProperty("java.class.path"),
                 InvoiceApplication.class.getName(),
                 "--coordinator.endpoints=" + node.endpoint(),
                 "--server.address=127.0.0.1",
@@ -156,7 +157,6 @@ final class FailoverIT {
     private Path output(Process process) {
         return folder.resolve(process.pid() + ".txt");
     }
-
 
     private HttpResponse<String> get(String url) throws IOException, InterruptedException {
         return client.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());

@@ -58,12 +58,19 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
     private Optional<LongPredicate> watch(Executor executor) {
         return switch (executor) {
             // No decorator: the queue and the handler of rejections must get the tasks as they are.
-            case ThreadPoolTaskExecutor pool -> Optional.of(countTasks(() -> taskCount(pool), () -> pool.getActiveCount() > 0, () -> pool.getQueueSize() > 0));
+            case ThreadPoolTaskExecutor pool ->
+                Optional.of(countTasks(
+                        () -> taskCount(pool), () -> pool.getActiveCount() > 0, () -> pool.getQueueSize() > 0));
             case SimpleAsyncTaskExecutor threads -> Optional.of(watchTasks(threads));
             case ThreadPoolTaskScheduler pool -> Optional.of(_ -> pool.getActiveCount() > 0);
             // Its queue also has tasks that aren't due.
-            case ScheduledThreadPoolExecutor pool -> Optional.of(countTasks(pool::getTaskCount, () -> pool.getActiveCount() > 0, () -> false));
-            case ThreadPoolExecutor pool -> Optional.of(countTasks(pool::getTaskCount, () -> pool.getActiveCount() > 0, () -> !pool.getQueue().isEmpty()));
+            case ScheduledThreadPoolExecutor pool ->
+                Optional.of(countTasks(pool::getTaskCount, () -> pool.getActiveCount() > 0, () -> false));
+            case ThreadPoolExecutor pool ->
+                Optional.of(countTasks(
+                        pool::getTaskCount,
+                        () -> pool.getActiveCount() > 0,
+                        () -> !pool.getQueue().isEmpty()));
             case ForkJoinPool pool -> Optional.of(_ -> !pool.isQuiescent());
             case ExecutorService service -> Optional.of(_ -> !service.isTerminated());
             default -> Optional.empty();

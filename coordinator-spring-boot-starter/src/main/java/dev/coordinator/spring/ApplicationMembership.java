@@ -6,7 +6,6 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
-import dev.coordinator.client.Registration;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.NamedWork;
@@ -143,7 +142,8 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
      */
     void leave() {
         runs.finish(() -> false, false);
-        Optional<ApplicationTerm> interrupted = term; if (interrupted.isEmpty() || !runs.hasInterrupted()) {
+        Optional<ApplicationTerm> interrupted = term;
+        if (interrupted.isEmpty() || !runs.hasInterrupted()) {
             close();
             return;
         }

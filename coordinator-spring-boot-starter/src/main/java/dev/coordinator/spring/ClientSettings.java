@@ -131,7 +131,7 @@ final class ClientSettings {
     }
 
     /** Returns the text of a setting; empty if it isn't set. */
-static Optional<String> text(String setting) {
+    static Optional<String> text(String setting) {
         return setting.isEmpty() ? Optional.empty() : Optional.of(setting);
     }
 

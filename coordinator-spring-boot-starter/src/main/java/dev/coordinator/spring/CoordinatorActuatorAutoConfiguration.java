@@ -1,27 +1,27 @@
 package dev.coordinator.spring;
 
-import org.springframework.context.annotation.Lazy;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.boot.health.contributor.Status;
-import org.springframework.boot.health.contributor.Health;
-import org.apache.commons.logging.LogFactory;
-import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /** Shows the membership in the health, info and metrics of Spring Boot's actuator, where these are present. */
 @AutoConfiguration(after = CoordinatorAutoConfiguration.class)
@@ -34,7 +34,8 @@ public class CoordinatorActuatorAutoConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("coordinator")
         HealthIndicator coordinatorHealthIndicator(ApplicationMembership application) {
-            return () -> Health.status(application.joined().map(MembershipHealth::statusOf).orElse(Status.UNKNOWN))
+            return () -> Health.status(
+                            application.joined().map(MembershipHealth::statusOf).orElse(Status.UNKNOWN))
                     .withDetails(details(application))
                     .build();
         }
@@ -61,8 +62,9 @@ public class CoordinatorActuatorAutoConfiguration {
 
         MissingHealthWarning() {
             LogFactory.getLog(CoordinatorActuatorAutoConfiguration.class)
-                    .warn("the health indicator 'coordinator' is missing, because it needs Spring Boot 4. Upgrade Spring"
-                            + " Boot, or set management.health.coordinator.enabled=false to accept that");
+                    .warn(
+                            "the health indicator 'coordinator' is missing, because it needs Spring Boot 4. Upgrade Spring"
+                                    + " Boot, or set management.health.coordinator.enabled=false to accept that");
         }
     }
 

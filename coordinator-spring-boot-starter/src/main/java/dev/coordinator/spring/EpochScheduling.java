@@ -208,8 +208,11 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
             Environment environment = factory.orElseThrow().getBean(Environment.class);
             List<Class<?>> parameters = List.of(method.getParameterTypes());
             MethodSettings settings = MethodSettings.of(method, AopProxyUtils.ultimateTargetClass(bean), environment);
-boolean hasValidParameters = settings.hasCron() || settings.recording() == Recording.NAMED ? MethodSettings.hasParametersOfJob(method) : parameters.isEmpty() || parameters.equals(List.of(Epoch.class));
-return hasValidParameters ? Optional.of(settings) : Optional.empty();
+            boolean isRecorded = settings.hasCron() || settings.recording() == Recording.NAMED;
+            boolean hasValidParameters = isRecorded
+                    ? MethodSettings.hasParametersOfJob(method)
+                    : (parameters.isEmpty() || parameters.equals(List.of(Epoch.class)));
+            return hasValidParameters ? Optional.of(settings) : Optional.empty();
         }
 
         @Override

@@ -1,11 +1,11 @@
 package dev.coordinator.spring;
 
-import java.util.Objects;
 import dev.coordinator.client.Member;
 import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,7 +78,9 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
     /** @param pool empty for that of the application */
     ApplicationMembership get(Optional<String> pool) {
         String name = pool.orElse(application.name());
-return name.equals(application.name()) ? application : Objects.requireNonNullElseGet(others.get(name), () -> add(name));
+        return name.equals(application.name())
+                ? application
+                : Objects.requireNonNullElseGet(others.get(name), () -> add(name));
     }
 
     /** Joins at once if the application runs: the type of a lazy bean may be unknown at the start. */
@@ -105,8 +107,10 @@ return name.equals(application.name()) ? application : Objects.requireNonNullEls
     /** Without a cluster, no other instance could take over. */
     private void declare(ApplicationMembership pool) {
         if (!pool.isLocal()) {
-pool.joined().ifPresent(membership -> unelectable.ifPresentOrElse(membership::unelectable, membership::electable));
-}
+            pool.joined()
+                    .ifPresent(
+                            membership -> unelectable.ifPresentOrElse(membership::unelectable, membership::electable));
+        }
     }
 
     /** The last phase to start and the first one to stop: the lease is handed over while the web server still works. */
@@ -170,12 +174,15 @@ pool.joined().ifPresent(membership -> unelectable.ifPresentOrElse(membership::un
 
     /** A standby whose work is in a {@link PrimaryLifecycle} may have no other thread that isn't a daemon. */
     private void keepProcessAlive() {
-        Thread thread = Thread.ofPlatform().name("coordinator-keep-alive").daemon(false).start(() -> {
-while (!Thread.interrupted()) {
-LockSupport.park();
-}
-});
-keepAlive = Optional.of(thread);
+        Thread thread = Thread.ofPlatform()
+                .name("coordinator-keep-alive")
+                .daemon(false)
+                .start(() -> {
+                    while (!Thread.interrupted()) {
+                        LockSupport.park();
+                    }
+                });
+        keepAlive = Optional.of(thread);
     }
 
     /** Lazy beans have been created since the start. Spring stops its components after this event. */

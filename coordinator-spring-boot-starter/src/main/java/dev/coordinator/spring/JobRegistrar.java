@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.TaskScheduler;
@@ -46,9 +45,9 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     @Override
     public void afterPropertiesSet() {
         TaskScheduler scheduler = getScheduler();
-if (scheduler != null) {
-setTaskScheduler(new TickScheduler(scheduler));
-}
+        if (scheduler != null) {
+            setTaskScheduler(new TickScheduler(scheduler));
+        }
         super.afterPropertiesSet();
     }
 

@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
@@ -104,14 +103,15 @@ final class LeaseListeners implements EventListenerFactory, Ordered, SmartInitia
             ResolvableType event = ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class, payload);
             Stream.of(context.getBeanNamesForType(
                             ResolvableType.forClassWithGenerics(ApplicationListener.class, event), false, false))
-                    .flatMap(name -> Stream.ofNullable(context.getType(name)))
+                    .<Class<?>>flatMap(name -> Stream.ofNullable(context.getType(name)))
                     .map(ClassUtils::getUserClass)
                     .forEach(type -> {
-Method method = ClassUtils.getMethodIfAvailable(type, "onApplicationEvent", PayloadApplicationEvent.class);
-if (method != null) {
-check(method, type, payload == LeaseLostEvent.class);
-}
-});
+                        Method method = ClassUtils.getMethodIfAvailable(
+                                type, "onApplicationEvent", PayloadApplicationEvent.class);
+                        if (method != null) {
+                            check(method, type, payload == LeaseLostEvent.class);
+                        }
+                    });
         }
     }
 

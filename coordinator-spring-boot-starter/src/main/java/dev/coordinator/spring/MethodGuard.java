@@ -1,16 +1,16 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.spring.ApplicationTerm.Stage;
-import dev.coordinator.spring.MethodCaller.OtherCaller;
-import dev.coordinator.spring.MethodCaller.PublishedEvent;
-import dev.coordinator.spring.MethodCaller.StartupStep;
-import dev.coordinator.spring.MethodCaller.SchedulerTick;
-import dev.coordinator.spring.MethodCaller.EnclosingRun;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.StartQueue;
 import dev.coordinator.client.internal.job.SkippedRuns;
+import dev.coordinator.spring.ApplicationTerm.Stage;
+import dev.coordinator.spring.MethodCaller.EnclosingRun;
+import dev.coordinator.spring.MethodCaller.OtherCaller;
+import dev.coordinator.spring.MethodCaller.PublishedEvent;
+import dev.coordinator.spring.MethodCaller.SchedulerTick;
+import dev.coordinator.spring.MethodCaller.StartupStep;
 import dev.coordinator.time.Time;
 import java.util.Map;
 import java.util.Objects;
@@ -66,12 +66,14 @@ final class MethodGuard {
         boolean isTick = origins.isTick(method);
         MethodCaller caller = callerOf(method, isTick);
         // Only the scheduler's own runs show whether a job keeps failing.
-        boolean isJob = method.isScheduled() && (method.isAsync() ? pool.failingJobs().takeTick(method.jobName()) : isTick);
+        boolean isJob =
+                method.isScheduled() && (method.isAsync() ? pool.failingJobs().takeTick(method.jobName()) : isTick);
         Optional<StartQueue.Place> place = Optional.empty();
         try {
             place = awaitTurn(caller, call, method, pool);
             boolean isPartOfRun = pool.runs().currentEpoch().isPresent();
-            Optional<JobCall> run = pool.runs().begin(method.name(), pools.latestStart().isCallerBeforeBeans());
+            Optional<JobCall> run =
+                    pool.runs().begin(method.name(), pools.latestStart().isCallerBeforeBeans());
             if (run.isEmpty()) {
                 skipOrThrow(caller, call, method, pool);
                 return null;
@@ -103,14 +105,16 @@ final class MethodGuard {
     }
 
     /** Delays the call while the primary starts what it may need. Returns its place, if it had to queue. */
-    private Optional<StartQueue.Place> awaitTurn(MethodCaller caller, MethodInvocation call, MethodSettings method, ApplicationMembership pool) {
+    private Optional<StartQueue.Place> awaitTurn(
+            MethodCaller caller, MethodInvocation call, MethodSettings method, ApplicationMembership pool) {
         ApplicationStart start = pools.latestStart();
         return switch (caller) {
             case EnclosingRun _ -> Optional.empty();
             // A listener of the grant may wait for the call of another thread, so only ticks wait for it.
             case SchedulerTick _ -> start.awaitTurn(call.getMethod(), true, () -> pools.isBefore(Stage.PREPARED, pool));
             case StartupStep _, PublishedEvent _, OtherCaller _ -> {
-                Optional<StartQueue.Place> place = start.awaitTurn(call.getMethod(), !method.handlesRequests(), () -> pools.isBefore(Stage.ADMITTED, pool));
+                Optional<StartQueue.Place> place = start.awaitTurn(
+                        call.getMethod(), !method.handlesRequests(), () -> pools.isBefore(Stage.ADMITTED, pool));
                 if (method.isAsync() && isVoid(call)) {
                     start.awaitBeansOf(pool); // Its caller has returned, and can't learn of a refusal.
                 }
@@ -158,7 +162,8 @@ final class MethodGuard {
     }
 
     /** Handles a call that can't run. A method that has to return a value is never skipped. */
-private void skipOrThrow(MethodCaller caller, MethodInvocation call, MethodSettings method, ApplicationMembership pool) {
+    private void skipOrThrow(
+            MethodCaller caller, MethodInvocation call, MethodSettings method, ApplicationMembership pool) {
         String text = method.name() + " was not run: "
                 + pool.runs()
                         .currentEpoch()
@@ -166,8 +171,12 @@ private void skipOrThrow(MethodCaller caller, MethodInvocation call, MethodSetti
                                 ? "the primary of epoch " + epoch + " is stopping, and begins no @Async call"
                                 : "the lease of epoch " + epoch + " has ended")
                         .orElse("this instance doesn't work as the primary of " + pool.name());
-        // Such a call may come from a schedule that the starter doesn't know, whose run no instance makes in a failover.
-        if ((caller instanceof SchedulerTick || caller instanceof OtherCaller) && !method.isScheduled() && !method.isListener() && !method.handlesRequests()) {
+        // Such a call may come from a schedule that the starter doesn't know, whose run no instance makes in a
+        // failover.
+        if ((caller instanceof SchedulerTick || caller instanceof OtherCaller)
+                && !method.isScheduled()
+                && !method.isListener()
+                && !method.handlesRequests()) {
             pool.joined().ifPresent(membership -> SkippedRuns.report(membership, method.name()));
         }
         if (!isVoid(call)) {

@@ -161,7 +161,8 @@ record MethodSettings(
     }
 
     private static Optional<String> resolve(String attribute, Environment environment) {
-        return ClientSettings.text(environment.resolveRequiredPlaceholders(attribute).strip());
+        return ClientSettings.text(
+                environment.resolveRequiredPlaceholders(attribute).strip());
     }
 
     private static Duration duration(String attribute, String text, Duration shortest, String shortestText) {

@@ -1,19 +1,17 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
-import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.UnnamedJobs;
 import dev.coordinator.job.internal.JobDefinition;
+import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.spring.MethodSettings.Recording;
 import dev.coordinator.time.Time;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +33,6 @@ final class PoolRecords {
     /** Each job asks every second, and one check is enough for all. */
     private static final Duration ANNOUNCEMENT_INTERVAL = Duration.ofMillis(500);
 
-
     /** Checkpoint of the methods that have none of their own. */
     private static final String SHARED_RECORDS = "job-times";
 
@@ -47,7 +44,6 @@ final class PoolRecords {
     private Optional<UnnamedJobs> unnamed = Optional.empty();
     private OptionalLong announcedNanos = OptionalLong.empty();
     private volatile boolean wasRestored;
-
 
     PoolRecords(Supplier<List<RecordedJob>> jobs, Time time) {
         this.jobs = jobs;
@@ -87,7 +83,6 @@ final class PoolRecords {
                 .map(RecordedJob::definition)
                 .toList();
     }
-
 
     /** After a handover that was cancelled, the term continues with its records. */
     synchronized void beginTerm(Membership membership, Epoch epoch) {
@@ -133,7 +128,9 @@ final class PoolRecords {
 
     /** Returns the membership that has the record of a job without a given name; empty if the job must wait. */
     synchronized Optional<Membership> recordsOf(JobDefinition job, Epoch epoch) {
-        return term.equals(Optional.of(epoch)) ? unnamed.flatMap(records -> records.membershipFor(job)) : Optional.empty();
+        return term.equals(Optional.of(epoch))
+                ? unnamed.flatMap(records -> records.membershipFor(job))
+                : Optional.empty();
     }
 
     /**

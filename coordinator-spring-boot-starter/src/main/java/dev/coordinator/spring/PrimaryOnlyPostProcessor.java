@@ -362,9 +362,9 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             };
         }
         EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
-if (listener == null) {
-return new Class<?>[0];
-}
-return listener.classes().length == 0 ? method.getParameterTypes() : listener.classes();
+        if (listener == null) {
+            return new Class<?>[0];
+        }
+        return listener.classes().length == 0 ? method.getParameterTypes() : listener.classes();
     }
 }

@@ -191,7 +191,7 @@ final class PrimaryRuns implements CurrentEpoch {
         awaitWhile(() -> {
             boolean isOverdue = isRelease && time.since(sinceNanos).compareTo(stopTimeout) >= 0;
             boolean keepsAdmitting = before.isPresent() && !isOverdue && isCancelled.getAsBoolean() && mayFinish();
-setAdmitted(keepsAdmitting ? before : Optional.empty());
+            setAdmitted(keepsAdmitting ? before : Optional.empty());
             return admitted.isPresent() || (!isOverdue && mayFinish());
         });
         for (JobCall run : runsToAwait()) {

@@ -6,7 +6,6 @@ import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
@@ -118,8 +117,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
                     }
                 };
         try {
-            var _ =
-                    new TickScheduler(Objects.requireNonNull(registrar.getScheduler())).schedule(task, time.instant());
+            var _ = new TickScheduler(Objects.requireNonNull(registrar.getScheduler())).schedule(task, time.instant());
         } catch (RejectedExecutionException e) {
             LOG.warn("the skipped run of " + this + " is lost, because its scheduler has rejected it: " + e);
         }

@@ -105,8 +105,13 @@ final class SelfCalls {
     private boolean isHelper(String key) {
         return callees.entrySet().stream()
                 .filter(caller -> !caller.getKey().equals(key))
-                .filter(caller -> !(methods.get(caller.getKey()) instanceof Method method && method.isBridge()))
+                .filter(caller -> !isBridge(caller.getKey()))
                 .anyMatch(caller -> caller.getValue().contains(key));
+    }
+
+    private boolean isBridge(String key) {
+        Method method = methods.get(key);
+        return method != null && method.isBridge();
     }
 
     private boolean isCalledOnPrimary(Method method) {

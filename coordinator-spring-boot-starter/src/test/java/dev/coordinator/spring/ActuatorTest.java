@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,15 +19,15 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
-import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
-import org.springframework.boot.micrometer.metrics.autoconfigure.export.simple.SimpleMetricsExportAutoConfiguration;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
+import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.boot.micrometer.metrics.autoconfigure.export.simple.SimpleMetricsExportAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -47,7 +48,8 @@ final class ActuatorTest {
     @Test
     void primaryIsUpAndShowsItsEpoch() {
         application.withPropertyValues("coordinator.enabled=false").run(context -> {
-            Health health = context.getBean(HealthIndicator.class).health();
+            Health health =
+                    requireNonNull(context.getBean(HealthIndicator.class).health());
             assertThat(health.getStatus()).isEqualTo(Status.UP);
             assertThat(health.getDetails())
                     .containsEntry("instance", "billing-1")
@@ -84,8 +86,10 @@ final class ActuatorTest {
                     .run(context -> {
                         started.set(true);
                         HealthIndicator indicator = context.getBean(HealthIndicator.class);
-                        await().until(() -> indicator.health().getStatus().equals(Status.UNKNOWN));
-                        await().until(() -> indicator.health().getDetails().containsKey("failure"));
+                        await().until(() ->
+                                requireNonNull(indicator.health()).getStatus().equals(Status.UNKNOWN));
+                        await().until(() ->
+                                requireNonNull(indicator.health()).getDetails().containsKey("failure"));
                         assertThat(context.getBean(MeterRegistry.class)
                                         .get("coordinator.client.failing")
                                         .gauge()
@@ -103,7 +107,8 @@ final class ActuatorTest {
                         CoordinatorAutoConfiguration.class, CoordinatorActuatorAutoConfiguration.class))
                 .withBean(Time.class, () -> time)
                 .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
-                .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate", "org.springframework.boot.health", "io.micrometer"))
+                .withClassLoader(new FilteredClassLoader(
+                        "org.springframework.boot.actuate", "org.springframework.boot.health", "io.micrometer"))
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Membership.class));
     }
 

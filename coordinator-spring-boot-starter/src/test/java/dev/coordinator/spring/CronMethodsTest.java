@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
-import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.testing.ManualTime;
@@ -15,7 +14,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -126,7 +124,6 @@ final class CronMethodsTest {
             ManualApplications.close(context, time);
         });
     }
-
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)

@@ -182,7 +182,7 @@ final class InterruptTest {
             loops.join();
             CompletableFuture<Void> run =
                     begin(() -> context.getBean(Jobs.class).run(this::block));
-            CompletableFuture<Void> unused = inBackground(context.getBean(JobPools.class)::stop);
+            var _ = inBackground(context.getBean(JobPools.class)::stop);
 
             advanceUntil(
                     time,

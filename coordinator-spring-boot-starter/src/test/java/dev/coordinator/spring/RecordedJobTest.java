@@ -116,7 +116,7 @@ final class RecordedJobTest {
                     .containsEntry("coordinator/jobs", "report|0 0 3 29 2 *|Asia/Tokyo");
 
             report.end();
-            var unused = membership.writeCheckpointsAsync(new Epoch(1), Map.of("job-run/report", "{}"));
+            var _ = membership.writeCheckpointsAsync(new Epoch(1), Map.of("job-run/report", "{}"));
             advanceUntil(time, () -> record(context).contains(",1,\"ok\","));
             assertThat(report.starts()).hasSize(1);
             ManualApplications.close(context, time);

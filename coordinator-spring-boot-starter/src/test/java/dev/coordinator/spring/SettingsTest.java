@@ -1,9 +1,8 @@
 package dev.coordinator.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.testing.FreePorts;
@@ -25,6 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Settings reach the client, and wrong ones are explained at the start. */
 @Timeout(180)
@@ -107,7 +108,8 @@ final class SettingsTest {
                     """)
     void wrongSettingIsNamedAtTheStart(String setting, String problem) {
         application.withPropertyValues("long=" + "x".repeat(257), setting).run(context -> {
-            FailureAnalysis analysis = new SettingException.Analyzer().analyze(context.getStartupFailure());
+            FailureAnalysis analysis = requireNonNull(
+                    new SettingException.Analyzer().analyze(requireNonNull(context.getStartupFailure())));
             assertThat(analysis.getDescription()).contains(problem);
             assertThat(analysis.getAction()).isNotBlank();
         });
@@ -127,8 +129,8 @@ final class SettingsTest {
         try (InputStream metadata = getClass().getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
             for (JsonNode property : new ObjectMapper().readTree(metadata).get("properties")) {
                 described.put(
-                        property.get("name").asText(),
-                        property.path("description").asText());
+                        property.get("name").asString(),
+                        property.path("description").asString());
             }
         }
         assertThat(described.keySet())

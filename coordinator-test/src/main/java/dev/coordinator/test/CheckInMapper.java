@@ -1,6 +1,5 @@
 package dev.coordinator.test;
 
-import dev.coordinator.v1.WorkFailure;
 import com.google.protobuf.Any;
 import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
@@ -28,6 +27,7 @@ import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import dev.coordinator.v1.Successor;
+import dev.coordinator.v1.WorkFailure;
 import dev.coordinator.v1.WorkReport;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -66,11 +66,13 @@ final class CheckInMapper {
     }
 
     private static Optional<CheckpointWrite> write(CheckInRequest request) {
-var write = request.getCheckpointWrite();
-return request.hasCheckpointWrite() ? Optional.of(new CheckpointWrite(write.getEpoch(), write.getValuesMap())) : Optional.empty();
-}
+        var write = request.getCheckpointWrite();
+        return request.hasCheckpointWrite()
+                ? Optional.of(new CheckpointWrite(write.getEpoch(), write.getValuesMap()))
+                : Optional.empty();
+    }
 
-static Command command(LeaveRequest request) {
+    static Command command(LeaveRequest request) {
         return new Command.Leave(
                 new PoolName(request.getPool()),
                 InstanceId.of(request.getInstanceId()),
@@ -82,7 +84,9 @@ static Command command(LeaveRequest request) {
 
     private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {
         WorkFailure failure = work.getFailure();
-return work.hasFailure() ? Optional.of(new WorkFacts.TermFailure(failure.getEpoch(), failure.getReason())) : Optional.empty();
+        return work.hasFailure()
+                ? Optional.of(new WorkFacts.TermFailure(failure.getEpoch(), failure.getReason()))
+                : Optional.empty();
     }
 
     static CheckInResponse response(CommandResult.CheckInResult result, long nextCheckInMillis) {

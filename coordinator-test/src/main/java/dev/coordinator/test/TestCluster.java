@@ -367,10 +367,11 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     private SimulatedProcess find(String client) {
         checkOpen();
         SimulatedProcess process = processes.get(client);
-if (process == null) {
-throw new IllegalArgumentException("there is no client \"" + client + "\", only " + processes.keySet() + ": call client(\"" + client + "\") first");
-}
-return process;
+        if (process == null) {
+            throw new IllegalArgumentException("there is no client \"" + client + "\", only " + processes.keySet()
+                    + ": call client(\"" + client + "\") first");
+        }
+        return process;
     }
 
     private void checkOpen() {

@@ -83,7 +83,7 @@ final class VirtualTime {
     private Optional<ScheduledAction> poll(long latest) {
         synchronized (events) {
             boolean isDue = !events.isEmpty() && events.element().nanos() <= latest;
-return isDue ? Optional.of(events.remove()) : Optional.empty();
+            return isDue ? Optional.of(events.remove()) : Optional.empty();
         }
     }
 }

@@ -109,8 +109,7 @@ final class JobFaultsTest {
     void withoutRoomForItsRecordAJobReportsThatOnceAndRunsWhenThereIsRoom() {
         Membership filler = cluster.client("filler").join(Member.of(POOL, "filler"));
         pass(100);
-        Future<?> unused =
-                filler.writeCheckpointsAsync(filler.lease().orElseThrow().epoch(), Map.of("other", "x".repeat(4_080)));
+        var _ = filler.writeCheckpointsAsync(filler.lease().orElseThrow().epoch(), Map.of("other", "x".repeat(4_080)));
         filler.close();
         JobInstance instance = new JobInstance("a", Duration.ZERO);
         instances.add(instance);
@@ -118,7 +117,7 @@ final class JobFaultsTest {
         assertThat(ledger.doneCount()).isZero();
         assertThat(log).singleElement().asString().contains("no run starts", "job/tick", "TOO_LARGE");
 
-        unused = instance.membership.writeCheckpointsAsync(instance.epoch.orElseThrow(), Map.of("other", ""));
+        var _ = instance.membership.writeCheckpointsAsync(instance.epoch.orElseThrow(), Map.of("other", ""));
         pass(20_000);
         assertThat(ledger.doneCount()).isPositive();
     }

@@ -86,7 +86,8 @@ final class SystemTime implements Time {
 
         private static final Duration MAX_IDLE = Duration.ofMinutes(1);
 
-        static final ScheduledThreadPoolExecutor THREAD = scheduler(Thread.ofPlatform().name("coordinator-delays").daemon().factory());
+        static final ScheduledThreadPoolExecutor THREAD = scheduler(
+                Thread.ofPlatform().name("coordinator-delays").daemon().factory());
 
         static {
             // A thread that stays would keep an undeployed application's classes in memory.

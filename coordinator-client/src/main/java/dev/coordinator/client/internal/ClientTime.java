@@ -3,15 +3,9 @@ package dev.coordinator.client.internal;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.time.Time;
-import java.lang.invoke.MethodHandles;
-import java.util.Objects;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Replacement of a client's time, which the public classes don't offer to applications. */
 public final class ClientTime {
-
 
     private ClientTime() {}
 
@@ -29,5 +23,4 @@ public final class ClientTime {
     public static CoordinatorBuilder standaloneBuilder(Time time) {
         return set(BuilderMethods.get().standalone().get(), time);
     }
-
 }

@@ -1,7 +1,5 @@
 package dev.coordinator.client.internal;
 
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.client.UnixEndpoint;
@@ -19,7 +17,8 @@ import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
@@ -76,7 +75,8 @@ public final class GrpcChannels {
             return builder.build();
         }
         // The threads that channels share support only TCP.
-        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("coordinator-unix", true), NioIoHandler.newFactory());
+        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("coordinator-unix", true), NioIoHandler.newFactory());
         ManagedChannel channel = builder.eventLoopGroup(thread).build();
         onShutdown(channel, () -> stopAfterTermination(channel, thread));
         return channel;

@@ -42,7 +42,7 @@ public record KernelFiles(Path bootIdFile, Path mountTable) {
     public Optional<String> bootId() {
         try {
             String id = Files.readString(bootIdFile).strip();
-return id.isEmpty() ? Optional.empty() : Optional.of(id);
+            return id.isEmpty() ? Optional.empty() : Optional.of(id);
         } catch (IOException e) {
             return Optional.empty();
         }

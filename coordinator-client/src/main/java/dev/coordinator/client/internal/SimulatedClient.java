@@ -1,25 +1,19 @@
 package dev.coordinator.client.internal;
 
 import dev.coordinator.client.Coordinator;
-import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.time.Time;
-import java.lang.invoke.MethodHandles;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Factory of simulated clients, which the public classes don't offer to applications. */
 public final class SimulatedClient {
-
 
     private SimulatedClient() {}
 
     /** Creates a client. Its event loop makes the first step. */
     public static Coordinator connect(SimulationContext simulation) {
         return BuilderMethods.get().simulated().apply(simulation);
-}
+    }
 
     /**
      * Clock, threads and network of a simulated client.

@@ -3,14 +3,12 @@ package dev.coordinator.client.resource;
 import com.google.gson.JsonObject;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -39,7 +37,6 @@ public final class FencingVerifier {
     private static final int MAX_CHARACTERS = 4_096;
     private static final int COORDINATE_BYTES = 32;
     private static final long EPOCH_LIMIT = 1L << 53;
-
 
     private final String cluster;
     private final String audience;
@@ -118,8 +115,7 @@ public final class FencingVerifier {
     }
 
     private static boolean isSignature(byte[] signature, byte[] signed, PublicKey key) {
-        if (signature.length != 2 * COORDINATE_BYTES
-                 ) {
+        if (signature.length != 2 * COORDINATE_BYTES) {
             return false;
         }
         try {
@@ -131,7 +127,6 @@ public final class FencingVerifier {
             return false;
         }
     }
-
 
     private FencingToken checked(String pool, JsonObject claims) throws TokenRefusedException {
         FencingToken token = new FencingToken(

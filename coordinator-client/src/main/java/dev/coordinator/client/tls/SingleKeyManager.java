@@ -57,7 +57,10 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
                     .ifPresent(why -> LOG.log(
                             Level.WARNING,
                             "The node can''t use the client certificate of {0}: {1}",
-                            identity.chain().getFirst().getSubjectX500Principal().getName(),
+                            identity.chain()
+                                    .getFirst()
+                                    .getSubjectX500Principal()
+                                    .getName(),
                             why));
         }
         return Arrays.asList(keyTypes).contains(identity.key().getAlgorithm()) && isTrustedBy(issuers) ? ALIAS : null;

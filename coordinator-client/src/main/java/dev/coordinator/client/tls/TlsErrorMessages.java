@@ -73,19 +73,26 @@ public final class TlsErrorMessages {
 
     private static Optional<String> explain(Throwable cause) {
         String message = String.valueOf(cause.getMessage());
-        return Optional.ofNullable(switch (cause) {
-            case NotSslRecordException _ -> "uses plaintext, not TLS";
-            case CertificateExpiredException _ -> "its certificate has expired (" + message + ")";
-            case CertificateNotYetValidException _ -> "its certificate is not valid yet (" + message + "); check the clocks";
-            case CertPathBuilderException _, CertPathValidatorException _ -> "its certificate is not issued by a trusted authority; check the CA file";
-            case CertificateException _ when message.startsWith("No ") || message.contains("IP address") -> "its certificate is for another host (" + message + ")";
-            case SSLException _ when message.contains(ALERT_RECEIVED) -> explainAlert(message);
-            case SSLHandshakeException _ -> "the TLS handshake failed: " + message;
-            case SSLException _ -> null;
-            case Throwable _ when message.startsWith("Failed ALPN negotiation") -> "uses TLS, but is not the gRPC port of a coordinator";
-            case Throwable _ when message.contains(ALERT_IN_PLAINTEXT) -> "uses TLS, not plaintext";
-            default -> null;
-        });
+        return Optional.ofNullable(
+                switch (cause) {
+                    case NotSslRecordException _ -> "uses plaintext, not TLS";
+                    case CertificateExpiredException _ -> "its certificate has expired (" + message + ")";
+                    case CertificateNotYetValidException _ ->
+                        "its certificate is not valid yet (" + message + "); check the clocks";
+                    case CertPathBuilderException _, CertPathValidatorException _ ->
+                        "its certificate is not issued by a trusted authority; check the CA file";
+                    case CertificateException _
+                    when message.startsWith("No ") || message.contains("IP address") ->
+                        "its certificate is for another host (" + message + ")";
+                    case SSLException _ when message.contains(ALERT_RECEIVED) -> explainAlert(message);
+                    case SSLHandshakeException _ -> "the TLS handshake failed: " + message;
+                    case SSLException _ -> null;
+                    case Throwable _
+                    when message.startsWith("Failed ALPN negotiation") ->
+                        "uses TLS, but is not the gRPC port of a coordinator";
+                    case Throwable _ when message.contains(ALERT_IN_PLAINTEXT) -> "uses TLS, not plaintext";
+                    default -> null;
+                });
     }
 
     private static String explainAlert(String message) {

@@ -119,7 +119,12 @@ public final class ClientToken {
         TokenCredentials(ClientToken token) {
             this.token = token;
             this.tokenReader = new ThreadPoolExecutor(
-                    1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), Thread.ofPlatform().name("coordinator-token").daemon().factory());
+                    1,
+                    1,
+                    IDLE_SECONDS,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(MAX_WAITING),
+                    Thread.ofPlatform().name("coordinator-token").daemon().factory());
             tokenReader.allowCoreThreadTimeOut(true);
         }
 

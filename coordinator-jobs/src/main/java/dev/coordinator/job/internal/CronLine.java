@@ -101,11 +101,11 @@ public final class CronLine {
             throw new NeverDueException("a job that several hosts share has no reboot; leave this one to cron");
         }
         String fields = NICKNAMES.get(nickname);
-if (fields == null) {
-throw new IllegalArgumentException("the names are @hourly, @daily, @midnight, @weekly,"
- + " @monthly, @yearly and @annually. For every five minutes, write '*/5 * * * *'");
-}
-return fields;
+        if (fields == null) {
+            throw new IllegalArgumentException("the names are @hourly, @daily, @midnight, @weekly,"
+                    + " @monthly, @yearly and @annually. For every five minutes, write '*/5 * * * *'");
+        }
+        return fields;
     }
 
     private Optional<LocalDateTime> next(LocalDateTime after) {

@@ -117,8 +117,8 @@ public final class PemFile {
                     return new IllegalArgumentException(
                             keys.isEmpty()
                                     ? "contains no key; it must be PEM, PKCS#8, PKCS#1 or SEC1, such as -----BEGIN PRIVATE KEY-----"
-                                    : "is a key in the format \"" + keys.getFirst().label() + "\", which is not supported; "
-                                            + remedy);
+                                    : "is a key in the format \""
+                                            + keys.getFirst().label() + "\", which is not supported; " + remedy);
                 });
     }
 

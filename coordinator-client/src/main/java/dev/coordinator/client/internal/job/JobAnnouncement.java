@@ -26,7 +26,8 @@ public final class JobAnnouncement {
     private static AnnouncedSchedule schedule(JobDefinition job) {
         return switch (job.schedule()) {
             case JobSchedule.LocalTimes times -> new AnnouncedSchedule(job.scheduleText(), name(times.zone()));
-            case JobSchedule.FixedDelay fixed -> new AnnouncedSchedule(fixed.delay().toSeconds() + "s after each run", "");
+            case JobSchedule.FixedDelay fixed ->
+                new AnnouncedSchedule(fixed.delay().toSeconds() + "s after each run", "");
         };
     }
 

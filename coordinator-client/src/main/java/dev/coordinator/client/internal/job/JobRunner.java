@@ -233,10 +233,10 @@ public final class JobRunner {
             return commitStep(membership, epoch, step.get(), stored.orElse(""), now.getEpochSecond());
         }
         if (hasChanged) {
-return shrinkHistory(membership, epoch, stored.orElseThrow());
-}
-idleIn = Optional.of(epoch);
-return NO_WRITE;
+            return shrinkHistory(membership, epoch, stored.orElseThrow());
+        }
+        idleIn = Optional.of(epoch);
+        return NO_WRITE;
     }
 
     /** Whether {@link #advance} can wait until the next due time. This is much cheaper than that call. */

@@ -57,8 +57,8 @@ final class RunHold {
         if (!isOwnHold && time.since(requestedNanos).compareTo(length) >= 0) {
             // The drain may have extended the hold since. If so, the confirmation of the next start shows that.
             if (length.isZero()) {
-earlier = Optional.empty();
-}
+                earlier = Optional.empty();
+            }
             return false;
         }
         Set<Work> all = new HashSet<>(others.get());

@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
-import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Membership;
 import dev.coordinator.job.internal.JobDefinition;
-import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.RunResult;
@@ -68,7 +66,6 @@ public final class UnnamedJobs {
         return Math.clamp((USABLE_BYTES - jobs * SharedRecords.BYTES_PER_JOB) / RECORD_BYTES, 1, MAX_OWN_RECORDS);
     }
 
-
     /**
      * Gives each job its record at the start of the term, so that no due time passes while a scheduler is busy.
      *
@@ -77,10 +74,7 @@ public final class UnnamedJobs {
      * @param named jobs with a given name, whose records stay even if that has the separator
      */
     public synchronized void begin(
-            List<JobDefinition> jobs,
-            List<JobDefinition> unrecorded,
-            List<JobDefinition> named,
-            Instant now) {
+            List<JobDefinition> jobs, List<JobDefinition> unrecorded, List<JobDefinition> named, Instant now) {
         Checkpoints stored = membership.checkpoints(epoch);
         Map<String, String> changes = new HashMap<>();
         int freeBytes = USABLE_BYTES - jobs.size() * SharedRecords.BYTES_PER_JOB;
@@ -127,9 +121,9 @@ public final class UnnamedJobs {
     private void reportRemovedJobs(List<JobDefinition> jobs, Checkpoints stored, Set<String> records, Instant now) {
         for (String name : records) {
             if (jobs.stream().anyMatch(job -> job.checkpoint().equals(name))) {
-continue;
-}
-stored.get(name)
+                continue;
+            }
+            stored.get(name)
                     .flatMap(JobRecord::parse)
                     .map(record -> record.run().result() == RunResult.RUNNING
                             ? record.run().due()
@@ -149,8 +143,12 @@ stored.get(name)
 
     /** A shared record doesn't show whether it is from a backup, so none is used after a restore. */
     private JobRecord recordOf(JobDefinition job, Checkpoints stored, Instant now) {
-        String sharedText = stored.mayBeOld() ? "" : stored.get(SharedRecords.CHECKPOINT).orElse("");
-return stored.get(job.checkpoint()).flatMap(JobRecord::parse).or(() -> SharedRecords.find(job, sharedText).map(record -> record.withEpoch(epoch.number()))).orElseGet(() -> first(job, now));
+        String sharedText =
+                stored.mayBeOld() ? "" : stored.get(SharedRecords.CHECKPOINT).orElse("");
+        return stored.get(job.checkpoint())
+                .flatMap(JobRecord::parse)
+                .or(() -> SharedRecords.find(job, sharedText).map(record -> record.withEpoch(epoch.number())))
+                .orElseGet(() -> first(job, now));
     }
 
     private JobRecord first(JobDefinition job, Instant now) {
@@ -163,7 +161,6 @@ return stored.get(job.checkpoint()).flatMap(JobRecord::parse).or(() -> SharedRec
                 ? ZoneChange.mark(record, job.schedule(), now.getEpochSecond())
                 : record;
     }
-
 
     private static String text(JobDefinition job, JobRecord record, Checkpoints stored, Instant now) {
         String before = stored.get(job.checkpoint()).orElse("");
