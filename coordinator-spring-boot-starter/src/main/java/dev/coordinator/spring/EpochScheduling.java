@@ -65,7 +65,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
 
         private final Map<String, JobTask> recordedJobs = new ConcurrentHashMap<>();
-        /** Spring knows the tasks of a bean by its wrapper, but destroys the bare bean. */
+        /** By the bare bean. Spring may destroy either, and its version decides by which one it knows the tasks. */
         private final Map<Object, Object> wrappers = Collections.synchronizedMap(new IdentityHashMap<>());
 
         /** Wrappers of the scoped beans that have been destroyed and not yet created again, by name. */
@@ -99,16 +99,17 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
 
         @Override
         public boolean requiresDestruction(Object bean) {
-            return super.requiresDestruction(wrappers.getOrDefault(bean, bean));
+            Object bare = PrimaryOnlyPostProcessor.target(bean);
+            return super.requiresDestruction(bare) || super.requiresDestruction(wrappers.getOrDefault(bare, bean));
         }
 
         /**
          * A scope such as that of {@code @RefreshScope} creates its bean again only at the next call, which may never come.
-         * So the tasks of a wrapped bean continue until then. Spring itself would never end them.
+         * So the tasks of a wrapped bean continue until then.
          */
         @Override
         public void postProcessBeforeDestruction(Object bean, String name) {
-            Object wrapper = Objects.requireNonNullElse(wrappers.remove(bean), bean);
+            Object wrapper = Objects.requireNonNullElse(wrappers.remove(PrimaryOnlyPostProcessor.target(bean)), bean);
             if (AopUtils.isAopProxy(wrapper) && ScopedProxyUtils.isScopedTarget(name)) {
                 endTasks(awaitingSuccessor.put(name, wrapper), name);
             } else {
@@ -125,6 +126,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         private void endTasks(@Nullable Object wrapper, String name) {
             if (wrapper != null) {
                 super.postProcessBeforeDestruction(wrapper, name);
+                super.postProcessBeforeDestruction(PrimaryOnlyPostProcessor.target(wrapper), name);
             }
         }
 
