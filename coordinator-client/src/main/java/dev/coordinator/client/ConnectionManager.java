@@ -355,13 +355,13 @@ final class ConnectionManager implements ConnectionListener {
         private static String hint(Endpoint endpoint, String reason) {
             boolean isOtherProtocol = reason.contains(RequestFailure.NOT_HTTP_2) || reason.contains("http2 exception");
             return switch (endpoint) {
-                case TcpEndpoint _
-                when isOtherProtocol -> ". If this is the HTTP port (7402 by default), use the gRPC port (7400)";
-                case UnixEndpoint(Path path)
-                when isOtherProtocol || path.endsWith("http.sock") ->
-                    " (the Java client needs the agent's socket for gRPC, unix:" + path.resolveSibling("api.sock")
-                            + ")";
-                case TcpEndpoint _, UnixEndpoint _ -> "";
+                case TcpEndpoint _ ->
+                    isOtherProtocol ? ". If this is the HTTP port (7402 by default), use the gRPC port (7400)" : "";
+                case UnixEndpoint(Path path) ->
+                    (isOtherProtocol || path.endsWith("http.sock"))
+                            ? " (the Java client needs the agent's socket for gRPC, unix:"
+                                    + path.resolveSibling("api.sock") + ")"
+                            : "";
             };
         }
 

@@ -28,10 +28,8 @@ final class ResponseValidator {
 
     static Duration checkInDelay(CheckInResponse response) {
         long millis = response.getNextCheckInMs();
-        return Duration.ofMillis(
-                millis < 0
-                        ? MAX_INTERVAL_MILLIS
-                        : Math.clamp(millis, BackoffPolicy.MIN_SPACING.toMillis(), MAX_INTERVAL_MILLIS));
+        long requested = millis < 0 ? MAX_INTERVAL_MILLIS : millis;
+        return Duration.ofMillis(Math.clamp(requested, BackoffPolicy.MIN_SPACING.toMillis(), MAX_INTERVAL_MILLIS));
     }
 
     static boolean requestsStepDown(CheckInResponse response) {

@@ -33,8 +33,8 @@ enum CrashClient {
     private static final Path SOURCES = Path.of("src/test/crash").toAbsolutePath();
 
     /** The libraries of an application without a web server and Actuator. */
-    private static final String SPRING_JARS = "(spring-(boot|boot-autoconfigure|context|aop|beans|core|jcl|expression)"
-            + "|micrometer-(observation|commons))-[0-9].*";
+    private static final String SPRING_JARS = "(spring-(boot|boot-autoconfigure|context|aop|beans|core|expression)"
+            + "|commons-logging|micrometer-(observation|commons))-[0-9].*";
 
     boolean isJvm() {
         return this == JAVA || this == SPRING;
@@ -74,7 +74,7 @@ enum CrashClient {
     private static List<String> springLibraries() throws IOException {
         List<String> jars =
                 new ArrayList<>(List.of(jarOf("coordinator-client-shaded"), jarOf("coordinator-spring-boot-starter")));
-        Path all = target("coordinator-spring-boot-starter").resolve("spring-boot-3.classpath");
+        Path all = target("coordinator-spring-boot-starter").resolve("application.classpath");
         Stream.of(Files.readString(all).strip().split(":"))
                 .filter(jar -> Path.of(jar).getFileName().toString().matches(SPRING_JARS))
                 .forEach(jars::add);
