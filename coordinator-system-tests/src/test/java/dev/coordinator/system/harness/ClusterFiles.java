@@ -97,6 +97,10 @@ final class ClusterFiles {
         if (spec.hasHttp) {
             yaml.append("http:\n  listen: ").append(addresses(node).http()).append('\n');
         }
+        if (spec.hasDns) {
+            yaml.append("dns:\n  listen: %s:%d\n"
+                    .formatted(addresses(node).host(), addresses(node).dnsPort()));
+        }
         yaml.append(section("api", apiSettings(node))).append(section("raft", raftSettings(node)));
         if (spec.accessRules.isPresent()) {
             yaml.append(section("log", List.of("audit_file: " + file(node, "audit"))));

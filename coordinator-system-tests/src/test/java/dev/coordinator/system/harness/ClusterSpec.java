@@ -40,6 +40,7 @@ public final class ClusterSpec {
     boolean hasApiTls;
     boolean requiresClientCertificates;
     boolean hasHttp = true;
+    boolean hasDns;
     Path release = ServerProcess.THIS_RELEASE;
     String javaOptions = "";
     Map<String, String> environment = Map.of();
@@ -120,6 +121,11 @@ public final class ClusterSpec {
 
     public ClusterSpec withoutHttp() {
         hasHttp = false;
+        return this;
+    }
+
+    public ClusterSpec withDns() {
+        hasDns = true;
         return this;
     }
 

@@ -88,9 +88,8 @@ public final class TestNode implements AutoCloseable {
         return ServerProcess.start(release, spec.javaOptions, spec.environment, log(), arguments);
     }
 
-    /** Stops it gracefully, and starts it with another release. */
-    public void change(Path nextRelease) throws IOException, InterruptedException {
-        process().stop();
+    /** Like {@link #start}, with another release. */
+    public void startWith(Path nextRelease) throws IOException {
         release = nextRelease;
         start();
     }
