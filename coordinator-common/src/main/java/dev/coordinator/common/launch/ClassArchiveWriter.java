@@ -149,23 +149,12 @@ public final class ClassArchiveWriter {
         }
     }
 
-    /** The list was recorded with Java 17. A later Java needs other classes of its own, which its default list has. */
     private static byte[] classList(String resource) throws IOException {
-        StringBuilder all = new StringBuilder();
-        Path ofJava = Path.of(System.getProperty("java.home"), "lib", "classlist");
-        if (Runtime.version().feature() > 17 && Files.exists(ofJava)) {
-            Files.readAllLines(ofJava).stream()
-                    .filter(line -> !line.startsWith("@cp"))
-                    .forEach(
-                            line -> all.append(line.replaceFirst(" id: .*", "")).append('\n'));
-        }
         try (InputStream in = ClassLoader.getSystemResourceAsStream(resource)) {
             if (in == null) {
                 throw new IOException("no jar contains " + resource);
             }
-            return all.append(new String(in.readAllBytes(), StandardCharsets.UTF_8))
-                    .toString()
-                    .getBytes(StandardCharsets.UTF_8);
+            return in.readAllBytes();
         }
     }
 

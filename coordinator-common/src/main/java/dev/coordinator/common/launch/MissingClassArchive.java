@@ -154,10 +154,8 @@ public final class MissingClassArchive {
     private void startWriter(Path folder, String classList) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(DETACHED);
         command.addAll(List.of(java().toString(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"));
-        if (Runtime.version().feature() >= 24) {
-            // An archive records this option, which the launch scripts set.
-            command.add("--enable-native-access=ALL-UNNAMED");
-        }
+        // An archive records this option, which the launch scripts set.
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(List.of("-cp", classPath(), ClassArchiveWriter.class.getName(), classList));
         command.addAll(List.of("/proc/self/cwd/" + archive.getFileName(), ClassArchiveWriter.AUTOMATIC));
         ProcessBuilder writer = new ProcessBuilder(command)

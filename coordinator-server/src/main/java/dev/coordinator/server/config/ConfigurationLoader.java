@@ -57,12 +57,6 @@ public final class ConfigurationLoader {
         return validate(settings, errors);
     }
 
-    /** Configuration for development on loopback, without DNS. */
-    public static NodeConfiguration development(
-            Path dataDir, int apiPort, int httpPort, int raftPort, String clusterId) {
-        return development(dataDir, apiPort, httpPort, raftPort, 0, clusterId, false);
-    }
-
     /**
      * Configuration for development: a cluster of one node, with all defaults.
      *

@@ -33,7 +33,7 @@ final class DevConfigurationTest {
                 ConfigurationLoader.DEFAULT_API_PORT,
                 ConfigurationLoader.DEFAULT_HTTP_PORT,
                 ConfigurationLoader.DEFAULT_RAFT_PORT,
-                "c1");
+                0, "c1", false);
 
         assertThat(dev.cluster().nodes())
                 .containsExactly(
@@ -48,14 +48,14 @@ final class DevConfigurationTest {
     @Test
     void devRejectsAnInvalidPort() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ConfigurationLoader.development(Path.of("data"), 0, 2, 1, "c1"))
+                .isThrownBy(() -> ConfigurationLoader.development(Path.of("data"), 0, 2, 1, 0, "c1", false))
                 .withMessage("a port must be from 1 to 65535, not 0");
     }
 
     @Test
     void devRejectsAPortThatIsUsedTwice() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ConfigurationLoader.development(Path.of("data"), 1, 2, 1, "c1"))
+                .isThrownBy(() -> ConfigurationLoader.development(Path.of("data"), 1, 2, 1, 0, "c1", false))
                 .withMessage("raft.listen: must differ from api.listen, which is also 127.0.0.1:1");
     }
 

@@ -73,7 +73,7 @@ final class LinkReportText {
                 parts[5].isEmpty()
                         ? Optional.empty()
                         : Optional.of(new NodePlacement(SiteName.parse(parts[6]), parts[5].equals(WITNESS))),
-                parts.length > 7 ? ability(parts[7]) : VotingAbility.ABLE);
+                ability(parts[7]));
     }
 
     private static String word(VotingAbility ability) {
