@@ -153,13 +153,12 @@ public final class YamlParser {
             mistakes.addAt(location, "anchors (&) and aliases (*) are not supported; write the value itself");
             return new YamlNode.Null(location);
         }
-        if (node instanceof MappingNode mapping) {
-            return new YamlNode.Mapping(entries(path, mapping), location);
-        }
-        if (node instanceof SequenceNode sequence) {
-            return new YamlNode.Sequence(items(path, sequence), location);
-        }
-        return node.getTag().equals(Tag.NULL) ? new YamlNode.Null(location) : scalar((ScalarNode) node, location);
+        return switch (node) {
+            case MappingNode mapping -> new YamlNode.Mapping(entries(path, mapping), location);
+            case SequenceNode sequence -> new YamlNode.Sequence(items(path, sequence), location);
+            default ->
+                node.getTag().equals(Tag.NULL) ? new YamlNode.Null(location) : scalar((ScalarNode) node, location);
+        };
     }
 
     private YamlNode scalar(ScalarNode node, String location) {

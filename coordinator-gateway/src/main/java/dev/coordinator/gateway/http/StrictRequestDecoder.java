@@ -73,15 +73,16 @@ final class StrictRequestDecoder extends PausableRequestDecoder {
     }
 
     private static HttpError problem(Throwable cause) {
-        if (cause instanceof TooLongHttpLineException) {
-            return HttpError.tooLarge(HttpResponseStatus.REQUEST_URI_TOO_LONG, "request line", MAX_LINE_BYTES);
-        }
-        if (cause instanceof TooLongHttpHeaderException) {
-            return HttpError.tooLarge(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "headers", MAX_HEADER_BYTES);
-        }
-        return HttpError.badRequest("this is not a valid HTTP/1.1 request"
-                + (cause instanceof IllegalArgumentException && cause.getMessage() != null
-                        ? ": " + HttpError.quoted(cause.getMessage())
-                        : ""));
+        String invalid = "this is not a valid HTTP/1.1 request";
+        return switch (cause) {
+            case TooLongHttpLineException _ ->
+                HttpError.tooLarge(HttpResponseStatus.REQUEST_URI_TOO_LONG, "request line", MAX_LINE_BYTES);
+            case TooLongHttpHeaderException _ ->
+                HttpError.tooLarge(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "headers", MAX_HEADER_BYTES);
+            case IllegalArgumentException _
+            when cause.getMessage() != null ->
+                HttpError.badRequest(invalid + ": " + HttpError.quoted(cause.getMessage()));
+            default -> HttpError.badRequest(invalid);
+        };
     }
 }

@@ -194,12 +194,14 @@ final class AccessPolicy {
     /** Returns why the signature is not accepted. A wrong signature counts against its source once, not at each retry. */
     private Optional<AuthenticationFailure> checkSignature(
             TokenIssuer issuer, SignedJWT token, TokenHash hash, String source, boolean wasValid) {
-        Optional<RemoteKeySet> remote = issuer.keySource() instanceof KeyUrl url
-                ? Optional.ofNullable(remoteKeySets.get(url))
-                : Optional.empty();
-        Optional<IssuerKeys> keys = issuer.keySource() instanceof KeyFile file
-                ? Optional.of(file.keys())
-                : remote.flatMap(RemoteKeySet::keys);
+        Optional<RemoteKeySet> remote = switch (issuer.keySource()) {
+            case KeyUrl url -> Optional.ofNullable(remoteKeySets.get(url));
+            case KeyFile _ -> Optional.empty();
+        };
+        Optional<IssuerKeys> keys = switch (issuer.keySource()) {
+            case KeyUrl _ -> remote.flatMap(RemoteKeySet::keys);
+            case KeyFile file -> Optional.of(file.keys());
+        };
         boolean hasKey = keys.isPresent() && keys.get().hasKeyFor(token);
         if (hasKey && !badSignatures.containsKey(hash)) {
             if (!wasValid && !signatureLimiter.isAllowed(source, hash)) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Text with stars and variables, {@code orders-*} or {@code ${name}}. A star in the value of a variable is an ordinary
@@ -108,24 +109,26 @@ final class NameTemplate {
         List<String> parts = new ArrayList<>();
         StringBuilder part = new StringBuilder();
         for (Piece piece : pieces) {
-            if (piece instanceof Piece.Star) {
-                parts.add(part.toString());
-                part.setLength(0);
-            } else if (piece instanceof Piece.Text text) {
-                part.append(text.text());
-            } else if (piece instanceof Piece.Variable variable) {
-                // No name begins with a slash, but the path of a group does.
-                boolean isFirst =
-                        parts.isEmpty() && part.isEmpty() && variable.name().startsWith(Principal.CLAIMS);
-                Optional<String> value = values.apply(variable.name())
-                        .map(found -> isFirst && found.startsWith("/") ? found.substring(1) : found)
-                        .filter(found -> !found.isEmpty());
-                if (value.isEmpty()) {
-                    return Optional.empty();
+            switch (piece) {
+                case Piece.Star _ -> {
+                    parts.add(part.toString());
+                    part.setLength(0);
                 }
-                part.append(value.get());
-            } else {
-                throw new IllegalStateException("unknown case: " + piece);
+                case Piece.Text(String text) -> part.append(text);
+                case Piece.Variable(String name) -> {
+                    String value = values.apply(name).orElse("");
+                    // No name begins with a slash, but the path of a group does.
+                    if (parts.isEmpty()
+                            && part.isEmpty()
+                            && name.startsWith(Principal.CLAIMS)
+                            && value.startsWith("/")) {
+                        value = value.substring(1);
+                    }
+                    if (value.isEmpty()) {
+                        return Optional.empty();
+                    }
+                    part.append(value);
+                }
             }
         }
         parts.add(part.toString());
@@ -136,17 +139,15 @@ final class NameTemplate {
     Optional<String> resolve(Function<String, Optional<String>> values) {
         StringBuilder resolved = new StringBuilder();
         for (Piece piece : pieces) {
-            if (piece instanceof Piece.Text text) {
-                resolved.append(text.text());
-            } else if (piece instanceof Piece.Variable variable) {
-                Optional<String> value = values.apply(variable.name()).filter(found -> !found.isEmpty());
-                if (value.isEmpty()) {
-                    return Optional.empty();
-                }
-                resolved.append(value.get());
-            } else {
-                throw new IllegalStateException("a name can't contain " + piece);
+            String value = switch (piece) {
+                case Piece.Text(String text) -> text;
+                case Piece.Variable(String name) -> values.apply(name).orElse("");
+                case Piece.Star _ -> throw new IllegalStateException("a name can't contain " + piece);
+            };
+            if (value.isEmpty()) {
+                return Optional.empty();
             }
+            resolved.append(value);
         }
         return Optional.of(resolved.toString());
     }
@@ -170,8 +171,8 @@ final class NameTemplate {
         if (variables().isEmpty()) {
             return Glob.parse(pattern).matches(resolve(none -> Optional.empty()).orElseThrow());
         }
-        String begin = pieces.get(0) instanceof Piece.Text text ? text.text() : "";
-        String end = pieces.get(pieces.size() - 1) instanceof Piece.Text text ? text.text() : "";
+        String begin = pieces.get(0) instanceof Piece.Text(String text) ? text : "";
+        String end = pieces.get(pieces.size() - 1) instanceof Piece.Text(String text) ? text : "";
         String wantedBegin = pattern.substring(0, firstStar);
         String wantedEnd = pattern.substring(pattern.lastIndexOf('*') + 1);
         return (begin.startsWith(wantedBegin) || wantedBegin.startsWith(begin))
@@ -180,16 +181,12 @@ final class NameTemplate {
 
     /** Returns a regular expression with a group for each star. */
     Pattern toCapturingPattern(String star) {
-        StringBuilder expression = new StringBuilder();
-        for (Piece piece : pieces) {
-            if (piece instanceof Piece.Text text) {
-                expression.append(Pattern.quote(text.text()));
-            } else if (piece instanceof Piece.Star) {
-                expression.append('(').append(star).append(')');
-            } else {
-                throw new IllegalStateException("a pattern can't contain " + piece);
-            }
-        }
-        return Pattern.compile(expression.toString());
+        return Pattern.compile(pieces.stream()
+                .map(piece -> switch (piece) {
+                    case Piece.Text(String text) -> Pattern.quote(text);
+                    case Piece.Star _ -> "(" + star + ")";
+                    case Piece.Variable _ -> throw new IllegalStateException("a pattern can't contain " + piece);
+                })
+                .collect(Collectors.joining()));
     }
 }

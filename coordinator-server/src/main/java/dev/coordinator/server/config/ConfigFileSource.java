@@ -28,11 +28,7 @@ final class ConfigFileSource {
     }
 
     private List<RawSetting> settings(YamlNode root) {
-        if (root instanceof YamlNode.Mapping mapping) {
-            collect("", mapping);
-        } else if (!(root instanceof YamlNode.Null)) {
-            configErrors.addAt(root.location(), "must be a section of keys, not " + root.description());
-        }
+        collectSection("", root);
         return rawSettings;
     }
 
@@ -55,14 +51,22 @@ final class ConfigFileSource {
     }
 
     private void descend(String name, YamlNode.MappingEntry entry) {
-        if (!ConfigKeys.isSection(name)) {
+        if (ConfigKeys.isSection(name)) {
+            collectSection(name, entry.value());
+        } else {
             configErrors.addUnknown(entry.location(), name + ": ", name, ConfigKeys.names());
-        } else if (entry.value() instanceof YamlNode.Mapping mapping) {
-            collect(name + ".", mapping);
-        } else if (!(entry.value() instanceof YamlNode.Null)) {
-            configErrors.addAt(
-                    entry.value().location(),
-                    name + ": must be a section of keys, not " + entry.value().description());
+        }
+    }
+
+    /** @param name empty for the whole file */
+    private void collectSection(String name, YamlNode value) {
+        switch (value) {
+            case YamlNode.Mapping mapping -> collect(name.isEmpty() ? "" : name + ".", mapping);
+            case YamlNode.Null _ -> {}
+            case YamlNode.Scalar _, YamlNode.Sequence _ ->
+                configErrors.addAt(
+                        value.location(),
+                        (name.isEmpty() ? "" : name + ": ") + "must be a section of keys, not " + value.description());
         }
     }
 }

@@ -123,19 +123,17 @@ public final class ConfigurationText {
     }
 
     private static String inline(YamlNode value) {
-        if (value instanceof YamlNode.Scalar scalar) {
-            return scalar.text().matches("true|false") ? scalar.text() : quote(scalar.text());
-        }
-        if (value instanceof YamlNode.Sequence list) {
-            return list.items().stream().map(ConfigurationText::inline).collect(Collectors.joining(", ", "[", "]"));
-        }
-        if (value instanceof YamlNode.Mapping mapping) {
-            return mapping.entries().stream()
-                    .map(each -> (each.name().matches("\\w+") ? each.name() : quote(each.name())) + ": "
-                            + inline(each.value()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        }
-        return "null";
+        return switch (value) {
+            case YamlNode.Scalar(String text, var _) -> text.matches("true|false") ? text : quote(text);
+            case YamlNode.Sequence list ->
+                list.items().stream().map(ConfigurationText::inline).collect(Collectors.joining(", ", "[", "]"));
+            case YamlNode.Mapping mapping ->
+                mapping.entries().stream()
+                        .map(each -> (each.name().matches("\\w+") ? each.name() : quote(each.name())) + ": "
+                                + inline(each.value()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case YamlNode.Null _ -> "null";
+        };
     }
 
     /** Quoted, because an id may look like a number. */

@@ -235,12 +235,12 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private boolean mayRead(String client, String pool) {
-        return access.isEmpty()
-                || (access.get()
-                                        .authenticate(new CallerCredentials(
-                                                Optional.empty(), PresentedCertificate.NONE, false, client))
-                                instanceof Authenticated anonymous
-                        && anonymous.authentication().isPermitted(RequiredPermission.ofPool(Permission.READ, pool)));
+        if (access.isEmpty()) {
+            return true;
+        }
+        CallerCredentials none = new CallerCredentials(Optional.empty(), PresentedCertificate.NONE, false, client);
+        return access.get().authenticate(none) instanceof Authenticated(var anonymous)
+                && anonymous.isPermitted(RequiredPermission.ofPool(Permission.READ, pool));
     }
 
     private void read(PoolQuestion question, long retryUntilNanos, CompletableFuture<DnsAnswer> reply) {

@@ -28,27 +28,16 @@ public final class OutboundFailures {
     public static String describe(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof SocketTimeoutException) {
-            return "no response in time";
-        }
-        if (cause instanceof UnknownHostException) {
-            return "the host name can't be resolved";
-        }
-        if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
-            return "cannot connect";
-        }
-        if (cause instanceof SSLException) {
-            return "TLS failed: " + tls(cause).replaceAll("[\"\\p{Cntrl}]", "'");
-        }
-        if (cause instanceof ProtocolException) {
-            return String.valueOf(cause.getMessage());
-        }
-        if (cause instanceof RejectedExecutionException) {
-            return "the node is stopping";
-        }
-        return cause instanceof IOException
-                ? "the connection broke"
-                : "not sent: " + cause.getClass().getSimpleName();
+        return switch (cause) {
+            case SocketTimeoutException _ -> "no response in time";
+            case UnknownHostException _ -> "the host name can't be resolved";
+            case ConnectException _, NoRouteToHostException _ -> "cannot connect";
+            case SSLException _ -> "TLS failed: " + tls(cause).replaceAll("[\"\\p{Cntrl}]", "'");
+            case ProtocolException _ -> String.valueOf(cause.getMessage());
+            case RejectedExecutionException _ -> "the node is stopping";
+            case IOException _ -> "the connection broke";
+            default -> "not sent: " + cause.getClass().getSimpleName();
+        };
     }
 
     /** The innermost known cause is the most specific. */
@@ -62,19 +51,17 @@ public final class OutboundFailures {
 
     private static Optional<String> knownTlsCause(Throwable cause) {
         String detail = String.valueOf(cause.getMessage());
-        String text = null;
-        if (cause instanceof CertificateExpiredException) {
-            text = "the certificate has expired (" + detail + ")";
-        } else if (cause instanceof CertificateNotYetValidException) {
-            text = "the certificate is not valid yet (" + detail + "); check the clocks";
-        } else if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
-            text = "no trusted authority has issued the certificate, or an intermediate is missing or has expired ("
-                    + detail + "); check ca_file";
-        } else if (cause instanceof CertificateException && detail.startsWith("No ")) {
-            text = "the certificate is for another host (" + detail + ")";
-        } else if (detail.contains("unrecognized SSL message") || detail.contains("Unrecognized SSL message")) {
-            text = "the port does not use TLS";
-        }
+        String text = switch (cause) {
+            case CertificateExpiredException _ -> "the certificate has expired (" + detail + ")";
+            case CertificateNotYetValidException _ ->
+                "the certificate is not valid yet (" + detail + "); check the clocks";
+            case CertPathBuilderException _, CertPathValidatorException _ ->
+                "no trusted authority has issued the certificate, or an intermediate is missing or has expired ("
+                        + detail + "); check ca_file";
+            case CertificateException _
+            when detail.startsWith("No ") -> "the certificate is for another host (" + detail + ")";
+            default -> detail.matches("(?s).*[Uu]nrecognized SSL message.*") ? "the port does not use TLS" : null;
+        };
         return Optional.ofNullable(text);
     }
 }

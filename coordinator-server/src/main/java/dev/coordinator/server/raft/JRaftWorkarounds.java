@@ -108,22 +108,21 @@ final class JRaftWorkarounds {
 
     /** Decides on each request of JRaft to another node. JRaft holds its locks, so this must not block. */
     CompletableFuture<Boolean> maySend(Object request) {
-        if (request instanceof AppendEntriesRequest entries) {
+        return switch (request) {
             // A leader that steps down uses the disk before it stops its heartbeats. They would prevent an election.
-            return isLeading() && !condition.mustStopHeartbeats() && !removesItsReceiver(entries)
-                    ? PeerClient.ALLOWED
-                    : WITHHELD;
-        }
-        if (request instanceof InstallSnapshotRequest offer) {
-            return condition.maySendSnapshot(offer.getMeta().getLastIncludedIndex());
-        }
-        if (request instanceof RequestVoteRequest vote) {
-            if (vote.getPreVote()) {
-                return mayStand();
+            case AppendEntriesRequest entries ->
+                isLeading() && !condition.mustStopHeartbeats() && !removesItsReceiver(entries)
+                        ? PeerClient.ALLOWED
+                        : WITHHELD;
+            case InstallSnapshotRequest offer ->
+                condition.maySendSnapshot(offer.getMeta().getLastIncludedIndex());
+            case RequestVoteRequest vote when vote.getPreVote() -> mayStand();
+            case RequestVoteRequest vote -> {
+                candidacyBackoff.recordCandidacy(vote.getTerm(), time.nanoTime());
+                yield PeerClient.ALLOWED;
             }
-            candidacyBackoff.recordCandidacy(vote.getTerm(), time.nanoTime());
-        }
-        return PeerClient.ALLOWED;
+            default -> PeerClient.ALLOWED;
+        };
     }
 
     /**

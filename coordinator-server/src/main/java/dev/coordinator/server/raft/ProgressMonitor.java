@@ -237,13 +237,19 @@ final class ProgressMonitor {
     }
 
     private void carryOut(ProgressVerdict verdict, List<NodeInfo> peers) {
-        if (verdict instanceof ProgressVerdict.Carry) {
-            haltDueSince = OptionalLong.empty();
-        } else if (verdict instanceof ProgressVerdict.HandOver handOver && transfer.isDone()) {
-            transfer = transfers.submit(() -> subject.transferTo(handOver.successor()));
-        } else if (verdict instanceof ProgressVerdict.Halt && isHaltConfirmed(peers)) {
-            subject.halt(
-                    "the leader is stalled (" + name(rule.stalledBy().orElseThrow()) + ") and could not hand over");
+        switch (verdict) {
+            case ProgressVerdict.Carry _ -> haltDueSince = OptionalLong.empty();
+            case ProgressVerdict.HandOver handOver -> {
+                if (transfer.isDone()) {
+                    transfer = transfers.submit(() -> subject.transferTo(handOver.successor()));
+                }
+            }
+            case ProgressVerdict.Halt _ -> {
+                if (isHaltConfirmed(peers)) {
+                    subject.halt("the leader is stalled ("
+                            + name(rule.stalledBy().orElseThrow()) + ") and could not hand over");
+                }
+            }
         }
     }
 

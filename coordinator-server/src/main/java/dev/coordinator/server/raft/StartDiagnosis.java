@@ -130,10 +130,11 @@ final class StartDiagnosis implements FailStop, AutoCloseable {
     }
 
     private static String message(Throwable cause) {
-        if (cause instanceof RaftException library) {
-            return String.valueOf(library.getStatus().getErrorMsg());
-        }
-        return cause instanceof IOException ? cause.toString() : String.valueOf(cause.getMessage());
+        return switch (cause) {
+            case RaftException library -> String.valueOf(library.getStatus().getErrorMsg());
+            case IOException _ -> cause.toString();
+            default -> String.valueOf(cause.getMessage());
+        };
     }
 
     private static Stream<Throwable> chain(Throwable outer) {

@@ -59,13 +59,10 @@ public record KeyRing(long generation, ClusterTime rotatedAt, List<PublishedKey>
      * @param nodes nodes of the cluster; only these may publish keys, unless the log does not contain a roster yet
      */
     public KeyRing apply(KeyUpdate update, ClusterTime now, Roster nodes) {
-        if (update instanceof KeyUpdate.Rotation rotation) {
-            return rotated(rotation.revoke(), now);
-        }
-        if (update instanceof KeyUpdate.Proposed proposed) {
-            return withProposed(proposed.key(), now, nodes);
-        }
-        throw new IllegalStateException("no rule for " + update);
+        return switch (update) {
+            case KeyUpdate.Rotation(boolean revoke) -> rotated(revoke, now);
+            case KeyUpdate.Proposed(ProposedKey key) -> withProposed(key, now, nodes);
+        };
     }
 
     private KeyRing rotated(boolean revoke, ClusterTime now) {
