@@ -14,18 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Planner that moves the primary of one pool, off a host or into a site: which instance may take over, and when. */
-public final class MovePlanner {
+public record MovePlanner(Pool pool, List<Instance> instances) {
 
     /** The label by which an instance names its site. */
     private static final String SITE = "site";
-
-    private final Pool pool;
-    private final List<Instance> instances;
-
-    public MovePlanner(Pool pool, List<Instance> instances) {
-        this.pool = pool;
-        this.instances = instances;
-    }
 
     /**
      * The next step that brings the primary into the site of the request. Empty if it is there, or if the pool has none:

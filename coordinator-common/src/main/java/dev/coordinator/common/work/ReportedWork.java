@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reader of what an instance reports about its work. Commands and findings share it, so that their verdicts agree. */
-public final class ReportedWork {
+public record ReportedWork(Instance instance) {
 
     /**
      * Words in a part that is down, by which version 9 of the lease rules recognizes a slow start if the host has no room for
@@ -21,12 +21,6 @@ public final class ReportedWork {
     public static final String STILL_STARTING = "is still starting";
 
     private static final long MAX_START_SECONDS = Duration.ofDays(365).toSeconds();
-
-    private final Instance instance;
-
-    public ReportedWork(Instance instance) {
-        this.instance = instance;
-    }
 
     /** Whether an instance with these labels reports the start of a group. */
     public static boolean isGroup(Map<String, String> labels) {

@@ -18,17 +18,12 @@ import java.util.Set;
  * that a page of the attacker seems to belong to this node, and its reads have no {@code Origin}. So the host of every
  * request must be an IP address, a configured name, or a name that can't be registered. A page that changes something
  * needs one of the first two, or {@code localhost}.
+ *
+ * @param names in lower case, in addition to IP addresses and {@code localhost}
  */
-final class CsrfProtection {
+record CsrfProtection(Set<String> names) {
 
     private static final Set<HttpMethod> READS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
-
-    private final Set<String> names;
-
-    /** @param names in lower case, in addition to IP addresses and {@code localhost} */
-    CsrfProtection(Set<String> names) {
-        this.names = Set.copyOf(names);
-    }
 
     /** @param overTls whether the client has verified a certificate of the host */
     void check(FullHttpRequest request, boolean overTls) throws RequestRejectedException {

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Handler that makes a unary gRPC call. */
-final class RpcHandler implements Route.Handler {
+record RpcHandler(RpcRoute rpcRoute, Channel channel, Translation translation) implements Route.Handler {
 
     /** Longer than any operation takes. An operation that exceeds it may still be applied. */
     private static final int DEADLINE_SECONDS = 30;
@@ -37,16 +37,6 @@ final class RpcHandler implements Route.Handler {
     @FunctionalInterface
     interface Translation {
         GatewayResponse of(GatewayRequest gatewayRequest, Message response);
-    }
-
-    private final RpcRoute rpcRoute;
-    private final Channel channel;
-    private final Translation translation;
-
-    RpcHandler(RpcRoute rpcRoute, Channel channel, Translation translation) {
-        this.rpcRoute = rpcRoute;
-        this.channel = channel;
-        this.translation = translation;
     }
 
     /** Returns a handler that sends the response of the call as JSON. */

@@ -5,15 +5,13 @@ import java.util.Optional;
 
 /**
  * Pattern for names in which each {@code *} matches any characters, or none. Matching takes time linear in each part.
+ *
+ * @param parts the texts before, between and after the stars; a single part is a name without a star
  */
-public final class Glob {
+public record Glob(List<String> parts) {
 
-    /** Texts before, between and after the stars; a single part is a name without a star. */
-    private final List<String> parts;
-
-    /** @param parts at least one; there is a star between each two of them */
-    public Glob(List<String> parts) {
-        this.parts = List.copyOf(parts);
+    public Glob {
+        parts = List.copyOf(parts);
     }
 
     /** Parses text in which every star is a wildcard. */

@@ -200,13 +200,7 @@ public record NodeConfiguration(
      * @param key PEM
      * @param ca authority of the nodes' certificates
      */
-    public record RaftTls(Optional<Path> certificate, Optional<Path> key, Optional<Path> ca) {
-
-        /** Whether TLS is required. */
-        public boolean isOn() {
-            return certificate.isPresent();
-        }
-    }
+    public record RaftTls(Optional<Path> certificate, Optional<Path> key, Optional<Path> ca) {}
 
     /**
      * Limits of the queue of commands that wait for the log. A request that finds the queue full is rejected and may be

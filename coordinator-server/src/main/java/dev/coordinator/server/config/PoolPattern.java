@@ -1,18 +1,14 @@
 package dev.coordinator.server.config;
 
 /** Name of a pool in which each {@code *} matches any characters. */
-public final class PoolPattern {
+public record PoolPattern(Glob glob) {
 
-    private final String text;
-    private final Glob glob;
-
-    PoolPattern(String text) {
-        this.text = text;
-        this.glob = Glob.parse(text);
+    static PoolPattern parse(String text) {
+        return new PoolPattern(Glob.parse(text));
     }
 
     public String text() {
-        return text;
+        return String.join("*", glob.parts());
     }
 
     public boolean matches(String pool) {
@@ -21,21 +17,11 @@ public final class PoolPattern {
 
     /** The text with which all matching names begin. */
     public String prefix() {
-        return text.split("\\*", 2)[0];
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof PoolPattern that && text.equals(that.text);
-    }
-
-    @Override
-    public int hashCode() {
-        return text.hashCode();
+        return glob.parts().getFirst();
     }
 
     @Override
     public String toString() {
-        return text;
+        return text();
     }
 }

@@ -35,7 +35,7 @@ public record RequiredPools(List<PoolPattern> patterns) {
                         && texts.size() <= MAX_PATTERNS
                         && texts.stream().allMatch(RequiredPools::isPattern)
                 ? Optional.of(
-                        new RequiredPools(texts.stream().map(PoolPattern::new).toList()))
+                        new RequiredPools(texts.stream().map(PoolPattern::parse).toList()))
                 : Optional.empty();
     }
 

@@ -50,6 +50,10 @@ public final class DataDirectory implements Closeable {
 
     private static final String AUTOMATIC_MARKER = "automatic";
 
+    private static final String RETIRED_MARKER = "retired";
+    private static final String REPLACES = "replaces";
+    private static final String IDENTITY = "identity";
+
     private final Path root;
     private final FileChannel lock;
     private StorageId storageId = StorageId.FIRST;
@@ -71,10 +75,7 @@ public final class DataDirectory implements Closeable {
     /** As above, with further files: the content of each by its name. */
     public static void join(Path root, String clusterId, NodeId node, StorageId storageId, Map<String, String> files)
             throws IOException {
-        create(
-                root,
-                new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, storageId),
-                fresh -> fresh.writeFiles(files));
+        create(root, clusterId, node, storageId, fresh -> fresh.writeFiles(files));
     }
 
     /**
@@ -83,7 +84,7 @@ public final class DataDirectory implements Closeable {
      * @throws DataDirectoryException if the directory is not empty
      */
     public static void bootstrap(Path root, String clusterId, NodeId node) throws IOException {
-        create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST), fresh -> {});
+        create(root, clusterId, node, StorageId.FIRST, fresh -> {});
     }
 
     /**
@@ -91,10 +92,7 @@ public final class DataDirectory implements Closeable {
      * successor of one that has lost all its data.
      */
     public static void bootstrapAutomatically(Path root, String clusterId, NodeId node) throws IOException {
-        create(
-                root,
-                new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST),
-                fresh -> fresh.writeFiles(Map.of(AUTOMATIC_MARKER, "")));
+        create(root, clusterId, node, StorageId.FIRST, fresh -> fresh.writeFiles(Map.of(AUTOMATIC_MARKER, "")));
     }
 
     /** Whether {@link #bootstrapAutomatically} has created the directory. */
@@ -117,12 +115,12 @@ public final class DataDirectory implements Closeable {
             Map<String, String> files,
             ContentWriter<Path> first)
             throws IOException {
-        create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST), fresh -> {
+        create(root, clusterId, node, StorageId.FIRST, fresh -> {
             fresh.writeFirstSnapshot(first);
             fresh.writeFiles(files);
             if (replacedClusterId.isPresent()) {
                 DurableFiles.writeAtomically(
-                        fresh.replacesFile(), (replacedClusterId.get() + "\n").getBytes(StandardCharsets.UTF_8));
+                        root.resolve(REPLACES), (replacedClusterId.get() + "\n").getBytes(StandardCharsets.UTF_8));
             }
         });
     }
@@ -134,15 +132,17 @@ public final class DataDirectory implements Closeable {
     }
 
     /** Writes the identity last: without it the directory belongs to no node. */
-    private static void create(Path root, DirectoryIdentity directoryIdentity, ContentWriter<DataDirectory> content)
+    private static void create(
+            Path root, String clusterId, NodeId node, StorageId storageId, ContentWriter<DataDirectory> content)
             throws IOException {
-        RaftNodeConfig.requireClusterId(directoryIdentity.clusterId());
+        RaftNodeConfig.requireClusterId(clusterId);
+        DirectoryIdentity identity = new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, storageId);
         Files.createDirectories(root);
         DurableFiles.syncParent(root);
         try (DataDirectory fresh = new DataDirectory(root, lock(root))) {
             fresh.requireNoData();
             content.writeInto(fresh);
-            DurableFiles.writeAtomically(fresh.identityFile(), directoryIdentity.toBytes());
+            DurableFiles.writeAtomically(root.resolve(IDENTITY), identity.toBytes());
         }
     }
 
@@ -179,7 +179,7 @@ public final class DataDirectory implements Closeable {
 
     /** Like {@link #open}, for tools that read the data of a stopped node; also accepts a retired directory. */
     static DataDirectory openOffline(Path root, String clusterId, NodeId node) throws IOException {
-        if (!Files.exists(root.resolve("identity"))) {
+        if (!Files.exists(root.resolve(IDENTITY))) {
             throw missingIdentity(root, clusterId, node);
         }
         DataDirectory directory = new DataDirectory(root, lock(root));
@@ -199,7 +199,7 @@ public final class DataDirectory implements Closeable {
      * reports.
      */
     public static boolean belongsTo(Path root, String clusterId, NodeId node) throws IOException {
-        Path identity = root.resolve("identity");
+        Path identity = root.resolve(IDENTITY);
         return Files.exists(identity)
                 && DirectoryIdentity.parse(Files.readAllBytes(identity))
                         .map(found -> found.belongsTo(clusterId, node))
@@ -208,7 +208,7 @@ public final class DataDirectory implements Closeable {
 
     /** The identity of the directory; empty if it has none, or if that is damaged. */
     public static Optional<DirectoryIdentity> identityOf(Path root) throws IOException {
-        Path identity = root.resolve("identity");
+        Path identity = root.resolve(IDENTITY);
         return Files.exists(identity) ? DirectoryIdentity.parse(Files.readAllBytes(identity)) : Optional.empty();
     }
 
@@ -258,42 +258,26 @@ public final class DataDirectory implements Closeable {
 
     /** Id of the cluster that this one has replaced; empty if it has replaced none. */
     Optional<String> replacedClusterId() throws IOException {
-        return Files.exists(replacesFile())
-                ? Optional.of(new String(Files.readAllBytes(replacesFile()), StandardCharsets.UTF_8).strip())
+        return Files.exists(root.resolve(REPLACES))
+                ? Optional.of(new String(Files.readAllBytes(root.resolve(REPLACES)), StandardCharsets.UTF_8).strip())
                 : Optional.empty();
     }
 
     /** Records that the node has run here: from now on a missing log is an error. */
     void markStarted() throws IOException {
-        if (!Files.exists(startedMarker())) {
-            DurableFiles.writeAtomically(startedMarker(), "begun\n".getBytes(StandardCharsets.UTF_8));
+        if (!Files.exists(root.resolve(STARTED_MARKER))) {
+            DurableFiles.writeAtomically(root.resolve(STARTED_MARKER), "begun\n".getBytes(StandardCharsets.UTF_8));
         }
     }
 
     /** Prevents any node from running on this directory again; {@code why} is shown when one tries. */
     void retire(String why) throws IOException {
-        DurableFiles.writeAtomically(retiredMarker(), why.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.writeAtomically(root.resolve(RETIRED_MARKER), why.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
     public void close() throws IOException {
         lock.close();
-    }
-
-    private Path retiredMarker() {
-        return root.resolve("retired");
-    }
-
-    private Path replacesFile() {
-        return root.resolve("replaces");
-    }
-
-    private Path identityFile() {
-        return root.resolve("identity");
-    }
-
-    private Path startedMarker() {
-        return root.resolve(STARTED_MARKER);
     }
 
     private static FileChannel lock(Path root) throws IOException {
@@ -350,10 +334,10 @@ public final class DataDirectory implements Closeable {
     }
 
     private void requireIdentity(String clusterId, NodeId node) throws IOException {
-        DirectoryIdentity found = DirectoryIdentity.parse(Files.readAllBytes(identityFile()))
+        DirectoryIdentity found = DirectoryIdentity.parse(Files.readAllBytes(root.resolve(IDENTITY)))
                 .orElseThrow(() -> new DataDirectoryException(
                         DirectoryProblem.DAMAGED,
-                        "the identity file " + identityFile()
+                        "the identity file " + root.resolve(IDENTITY)
                                 + " is damaged, so the rest of the directory can't be trusted; "
                                 + replacementAdvice()));
         if (found.format() > DirectoryIdentity.FORMAT) {
@@ -373,15 +357,16 @@ public final class DataDirectory implements Closeable {
     }
 
     private void requireNotRetired() throws IOException {
-        if (Files.exists(retiredMarker())) {
+        if (Files.exists(root.resolve(RETIRED_MARKER))) {
             throw new DataDirectoryException(
                     DirectoryProblem.RETIRED,
-                    root + " is retired: " + Files.readString(retiredMarker()).strip());
+                    root + " is retired: "
+                            + Files.readString(root.resolve(RETIRED_MARKER)).strip());
         }
     }
 
     private void requireLogIfStarted() throws IOException {
-        boolean ran = Files.exists(startedMarker()) || Files.exists(meta().resolve(VoteFile.NAME));
+        boolean ran = Files.exists(root.resolve(STARTED_MARKER)) || Files.exists(meta().resolve(VoteFile.NAME));
         if (ran && !Files.exists(log().resolve("CURRENT"))) {
             throw new DataDirectoryException(
                     DirectoryProblem.DAMAGED,

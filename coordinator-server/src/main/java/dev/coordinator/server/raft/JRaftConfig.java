@@ -139,7 +139,11 @@ final class JRaftConfig {
         public void validate() {}
 
         /** Called with the client that JRaft created for this node. */
-        void setClient(PeerClient newClient) {
+        void configure(PeerClient newClient) {
+            newClient.resolveAddressesWith(peerAddressResolver::endpointOf);
+            tls.ifPresent(newClient::enableTls);
+            newClient.checkRequestsWith(permission);
+            newClient.interceptRequestsWith(interceptor);
             client = Optional.of(newClient);
         }
 
@@ -153,25 +157,9 @@ final class JRaftConfig {
             permission = newPermission;
         }
 
-        Function<Object, CompletableFuture<Boolean>> permission() {
-            return permission;
-        }
-
         /** To be called before the node starts. */
         void setInterceptor(PeerClient.Interceptor newInterceptor) {
             interceptor = newInterceptor;
-        }
-
-        PeerClient.Interceptor interceptor() {
-            return interceptor;
-        }
-
-        PeerAddressResolver peerAddressResolver() {
-            return peerAddressResolver;
-        }
-
-        Optional<ListenerTls> tls() {
-            return tls;
         }
     }
 }

@@ -1,39 +1,25 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.server.raft.PeerAddressResolver.storageIdsOf;
+
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** JRaft's voter configuration, changed by one voter at a time. */
-final class JRaftVoterConfiguration implements VoterConfiguration {
+record JRaftVoterConfiguration(Node node, PeerId self, RaftPeerTransport peers) implements VoterConfiguration {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-    private final Node node;
-    private final PeerId self;
-    private final RaftPeerTransport peers;
-
-    JRaftVoterConfiguration(Node node, PeerId self, RaftPeerTransport peers) {
-        this.node = node;
-        this.self = self;
-        this.peers = peers;
-    }
 
     /**
      * JRaft reports only by rejecting a change whether its configuration is stable. So this requests one without
@@ -48,14 +34,9 @@ final class JRaftVoterConfiguration implements VoterConfiguration {
 
     private Optional<VoterView> currentVoters() {
         try {
-            Map<NodeId, StorageId> storageIds = new HashMap<>();
-            node.listPeers()
-                    .forEach(peer -> PeerAddressResolver.nodeIdOf(peer)
-                            .ifPresent(name -> storageIds.put(name, PeerAddressResolver.storageIdOf(peer))));
-            Set<NodeId> reachable = new HashSet<>();
-            node.listAlivePeers()
-                    .forEach(peer -> PeerAddressResolver.nodeIdOf(peer).ifPresent(reachable::add));
-            return Optional.of(new VoterView(storageIds, reachable));
+            return Optional.of(new VoterView(
+                    storageIdsOf(node.listPeers()),
+                    storageIdsOf(node.listAlivePeers()).keySet()));
         } catch (IllegalStateException notLeader) {
             return Optional.empty();
         }

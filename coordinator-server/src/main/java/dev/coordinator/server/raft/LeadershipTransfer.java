@@ -19,7 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Transfer of leadership before this node stops, so that the others need not wait for an election timeout. */
-final class LeadershipTransfer {
+record LeadershipTransfer(
+        Node node,
+        PeerId self,
+        CurrentLeader currentLeader,
+        PeerAddressResolver peerAddressResolver,
+        VoterConfiguration voterConfiguration,
+        Time time) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -27,28 +33,6 @@ final class LeadershipTransfer {
 
     /** How long of that to wait at most for the other nodes' drain status. */
     private static final Duration QUERY_TIMEOUT = Duration.ofMillis(500);
-
-    private final Node node;
-    private final PeerId self;
-    private final CurrentLeader currentLeader;
-    private final PeerAddressResolver peerAddressResolver;
-    private final VoterConfiguration voterConfiguration;
-    private final Time time;
-
-    LeadershipTransfer(
-            Node node,
-            PeerId self,
-            CurrentLeader currentLeader,
-            PeerAddressResolver peerAddressResolver,
-            VoterConfiguration voterConfiguration,
-            Time time) {
-        this.time = time;
-        this.node = node;
-        this.self = self;
-        this.currentLeader = currentLeader;
-        this.peerAddressResolver = peerAddressResolver;
-        this.voterConfiguration = voterConfiguration;
-    }
 
     /**
      * Tries each reachable node until this one no longer leads: the most up-to-date first, and nodes that are being

@@ -1,5 +1,7 @@
 package dev.coordinator.server.raft;
 
+import static dev.coordinator.server.raft.PeerAddressResolver.storageIdsOf;
+
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
@@ -24,7 +26,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,20 +112,13 @@ public final class OfflineLogReader implements Closeable {
         return new LogEnd(
                 meta.getLastIncludedIndex(),
                 meta.getLastIncludedTerm(),
-                voters(peers.stream().map(OfflineLogReader::peer).toList()));
+                storageIdsOf(peers.stream().map(OfflineLogReader::peer).toList()));
     }
 
     private static PeerId peer(String text) {
         PeerId peer = new PeerId();
         peer.parse(text);
         return peer;
-    }
-
-    private static Map<NodeId, StorageId> voters(List<PeerId> peers) {
-        Map<NodeId, StorageId> voters = new HashMap<>();
-        peers.forEach(peer -> PeerAddressResolver.nodeIdOf(peer)
-                .ifPresent(name -> voters.put(name, PeerAddressResolver.storageIdOf(peer))));
-        return voters;
     }
 
     private SnapshotMeta meta(Path snapshot) throws IOException {
@@ -194,7 +188,7 @@ public final class OfflineLogReader implements Closeable {
         }
         boolean configures = entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION;
         return new LogEnd(
-                entry.getId().getIndex(), entry.getId().getTerm(), configures ? voters(peers(entry)) : voters);
+                entry.getId().getIndex(), entry.getId().getTerm(), configures ? storageIdsOf(peers(entry)) : voters);
     }
 
     private static List<PeerId> peers(LogEntry entry) {

@@ -11,7 +11,9 @@ import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -44,6 +46,12 @@ final class PeerAddressResolver {
 
     static StorageId storageIdOf(PeerId peer) {
         return new StorageId(peer.getPort());
+    }
+
+    static Map<NodeId, StorageId> storageIdsOf(List<PeerId> peers) {
+        Map<NodeId, StorageId> storageIds = new HashMap<>();
+        peers.forEach(peer -> nodeIdOf(peer).ifPresent(name -> storageIds.put(name, storageIdOf(peer))));
+        return storageIds;
     }
 
     Optional<Endpoint> endpointOf(NodeId node) {

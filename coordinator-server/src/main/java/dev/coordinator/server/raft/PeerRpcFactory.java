@@ -46,11 +46,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
     public ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
         return client -> {
             if (options instanceof JRaftNodeOptions nodeOptions && client instanceof PeerClient peers) {
-                peers.resolveAddressesWith(nodeOptions.peerAddressResolver()::endpointOf);
-                nodeOptions.tls().ifPresent(peers::enableTls);
-                peers.checkRequestsWith(nodeOptions.permission());
-                peers.interceptRequestsWith(nodeOptions.interceptor());
-                nodeOptions.setClient(peers);
+                nodeOptions.configure(peers);
             }
         };
     }

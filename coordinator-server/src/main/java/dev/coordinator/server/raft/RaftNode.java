@@ -155,7 +155,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         node = RaftServiceFactory.createRaftNode(settings.group(), self);
         snapshotTrigger = new SnapshotTrigger(settings.snapshotEntries(), this::requestSnapshot);
         stateMachine = new JRaftStateMachineAdapter(
-                self, consumer, fatalErrorLatch, currentLeader, executors.snapshots(), snapshotTrigger, meter, time);
+                self, consumer, fatalErrorLatch, currentLeader, executors.snapshots, snapshotTrigger, meter, time);
         sampler = new StatusSampler(node, pace, time);
         peers = new RaftPeerTransport(
                 settings.clusterId(),
@@ -177,7 +177,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
                 currentLeader,
                 electionTimeout,
                 this::setLeaderTimeouts,
-                executors.requests(),
+                executors.requests,
                 time);
         workarounds = new JRaftWorkarounds(
                 node, new Condition(), currentLeader, slowVotes, electionTimeout, new SplittableRandom(), time);
@@ -199,8 +199,8 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         progressMonitor.watch(sampler.executor());
         rosterHolder.setListener(() -> {
             pace.alert();
-            executors.snapshots().execute(rosterFile::saveIfNewer);
-            executors.requests().execute(() -> server.disconnectFormerNodes(false));
+            executors.snapshots.execute(rosterFile::saveIfNewer);
+            executors.requests.execute(() -> server.disconnectFormerNodes(false));
         });
     }
 
@@ -325,7 +325,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     public void followLeases(boolean areShort) {
         Duration before = electionTimeout.current();
         if (!stopping && electionTimeout.followLeases(areShort)) {
-            executors.requests().execute(workarounds::updateHeartbeatInterval);
+            executors.requests.execute(workarounds::updateHeartbeatInterval);
             if (!electionTimeout.current().equals(before)) {
                 applyElectionTimeout();
             }
@@ -414,7 +414,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     private void receiveRoster(byte[] roster) {
         if (roster.length > 0 && !Arrays.equals(roster, lastReceivedRoster)) {
             lastReceivedRoster = roster;
-            executors.snapshots().execute(() -> rosterFile.receive(roster));
+            executors.snapshots.execute(() -> rosterFile.receive(roster));
         }
     }
 
@@ -556,7 +556,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         options.setInterceptor((request, callback, timeoutMillis, connection) ->
                 slowVotes.send(request, callback, workarounds.timeoutMillis(request, timeoutMillis), connection));
         options.setServiceFactory(storage);
-        options.setAppendEntriesExecutors(executors.senders());
+        options.setAppendEntriesExecutors(executors.senders);
         NodeManager.getInstance().addAddress(self.getEndpoint());
         initialize(diagnosis);
         stateMachine.markStarted();
@@ -568,7 +568,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         directory.markStarted();
         RaftRpcHandlers.register(
                 server,
-                executors.requests(),
+                executors.requests,
                 failureDetector::connectionClosed,
                 currentLeader::recordContact,
                 stateMachine::entriesArrived,
@@ -632,7 +632,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
 
     /** Not on the apply thread, because JRaft deletes a directory on the thread that requests a snapshot. */
     private void requestSnapshot() {
-        executors.snapshots().execute(() -> {
+        executors.snapshots.execute(() -> {
             long index = stateMachine.appliedIndex();
             node.snapshot(status -> {
                 if (!status.isOk()) {
@@ -735,7 +735,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         @Override
         public CompletableFuture<Boolean> maySendSnapshot(long index) {
             return CompletableFuture.supplyAsync(
-                            () -> !stopping && snapshotSendCheck.maySend(index), executors.snapshots())
+                            () -> !stopping && snapshotSendCheck.maySend(index), executors.snapshots)
                     .exceptionally(broken -> false);
         }
     }
@@ -780,7 +780,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     }
 
     /** Executors of one node. None may reject a task of JRaft. */
-    static final class RaftExecutors {
+    private static final class RaftExecutors {
 
         private static final int REQUEST_THREADS = 6;
         private static final int SENDERS = 4;
@@ -794,18 +794,6 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         private final FixedThreadsExecutorGroup senders =
                 DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                         SENDERS, "raft-send", MAX_PENDING_SENDS, true);
-
-        Executor requests() {
-            return requests;
-        }
-
-        Executor snapshots() {
-            return snapshots;
-        }
-
-        FixedThreadsExecutorGroup senders() {
-            return senders;
-        }
 
         void close() {
             requests.shutdown();

@@ -83,13 +83,8 @@ final class RaftPeerTransport implements PeerTransport {
 
     /** @param onRequest receives the remote address of each request; must not block */
     void registerOn(RpcServer server, Consumer<String> onRequest) {
-        server.registerProcessor(new PeerRequestProcessor(clusterId, nodeInfo, rosterReceiver, service::get, executor) {
-            @Override
-            public void handleRequest(RpcContext context, PeerRpcRequest request) {
-                onRequest.accept(context.getRemoteAddress());
-                super.handleRequest(context, request);
-            }
-        });
+        server.registerProcessor(
+                new PeerRequestProcessor(clusterId, onRequest, nodeInfo, rosterReceiver, service::get, executor));
     }
 
     /** Sets who learns that a response says that this cluster was replaced. It may block. */
@@ -310,36 +305,25 @@ final class RaftPeerTransport implements PeerTransport {
     /**
      * Processor of requests from other nodes: passes them to the service if they are for this cluster and a service
      * exists.
+     *
+     * @param onRequest receives the remote address of each request
+     * @param nodeInfo supplies this node's response to {@link NodeInfoProtocol} requests
+     * @param rosterReceiver receives the roster in such requests; must not block
      */
-    static class PeerRequestProcessor implements RpcProcessor<PeerRpcRequest> {
+    record PeerRequestProcessor(
+            String clusterId,
+            Consumer<String> onRequest,
+            Supplier<NodeInfo> nodeInfo,
+            Consumer<byte[]> rosterReceiver,
+            Supplier<Optional<PeerRequestHandler>> service,
+            Executor executor)
+            implements RpcProcessor<PeerRpcRequest> {
 
         private static final Logger LOG = LoggerFactory.getLogger(PeerRequestProcessor.class);
 
-        private final String clusterId;
-        private final Supplier<NodeInfo> nodeInfo;
-        private final Consumer<byte[]> rosterReceiver;
-        private final Supplier<Optional<PeerRequestHandler>> service;
-        private final Executor executor;
-
-        /**
-         * @param nodeInfo supplies this node's response to {@link NodeInfoProtocol} requests
-         * @param rosterReceiver receives the roster in such requests; must not block
-         */
-        PeerRequestProcessor(
-                String clusterId,
-                Supplier<NodeInfo> nodeInfo,
-                Consumer<byte[]> rosterReceiver,
-                Supplier<Optional<PeerRequestHandler>> service,
-                Executor executor) {
-            this.rosterReceiver = rosterReceiver;
-            this.clusterId = clusterId;
-            this.nodeInfo = nodeInfo;
-            this.service = service;
-            this.executor = executor;
-        }
-
         @Override
         public void handleRequest(RpcContext context, PeerRpcRequest request) {
+            onRequest.accept(context.getRemoteAddress());
             if (NodeInfoProtocol.isRequest(request, clusterId)) {
                 rosterReceiver.accept(request.body());
                 context.sendResponse(PeerRpcResponse.handled(NodeInfoProtocol.encode(nodeInfo.get())));
@@ -381,11 +365,6 @@ final class RaftPeerTransport implements PeerTransport {
         @Override
         public String interest() {
             return PeerRpcRequest.class.getName();
-        }
-
-        @Override
-        public Executor executor() {
-            return executor;
         }
     }
 }

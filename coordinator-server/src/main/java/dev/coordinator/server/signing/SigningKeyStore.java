@@ -160,15 +160,9 @@ public final class SigningKeyStore {
      * File with the signing keys of this node, readable only by the user of the server. It has a header line, one line
      * per key with the newest last, and a line with the checksum.
      */
-    static final class SigningKeyFile {
+    record SigningKeyFile(Path file) {
 
         private static final String HEAD = "signing keys 1";
-
-        private final Path file;
-
-        SigningKeyFile(Path file) {
-            this.file = file;
-        }
 
         /**
          * Reads the keys; empty if there is no file.

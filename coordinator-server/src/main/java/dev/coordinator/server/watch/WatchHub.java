@@ -169,7 +169,7 @@ public final class WatchHub implements AutoCloseable {
     }
 
     boolean isOfThisCluster(WatchCursor cursor) {
-        return cursor.isOf(clusterId);
+        return cursor.clusterId().equals(clusterId);
     }
 
     WatchCursor cursor(ChangeId streamPosition) {

@@ -81,7 +81,7 @@ final class CircuitBreaker {
     /**
      * Exponential backoff with jitter: the delay doubles with each failure up to a minute, and half of it is random.
      */
-    static final class Backoff {
+    record Backoff(RandomGenerator random) {
 
         static final long INITIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
         static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -90,12 +90,6 @@ final class CircuitBreaker {
         static final long MAX_RETRY_AFTER_NANOS = TimeUnit.MINUTES.toNanos(5);
 
         private static final int MAX_DOUBLINGS = 6;
-
-        private final RandomGenerator random;
-
-        Backoff(RandomGenerator random) {
-            this.random = random;
-        }
 
         /**
          * @param failures number of failures in a row, at least 1

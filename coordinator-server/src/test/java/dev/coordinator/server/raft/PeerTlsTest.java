@@ -368,6 +368,7 @@ final class PeerTlsTest {
                 time);
         server.registerProcessor(new PeerRequestProcessor(
                 CLUSTER,
+                remote -> {},
                 () -> new NodeInfo(new NodeId("n1"), StorageId.FIRST, 0, false),
                 reported -> {},
                 Optional::empty,

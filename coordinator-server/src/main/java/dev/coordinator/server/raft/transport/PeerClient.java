@@ -203,7 +203,7 @@ public final class PeerClient implements RpcClient {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(new ClientChannelInitializer(target, isFirstAttempt))
+                .handler(initializer(target, isFirstAttempt))
                 .connect(address)
                 .await();
         if (!connecting.isSuccess()) {
@@ -357,24 +357,18 @@ public final class PeerClient implements RpcClient {
         }
     }
 
-    private final class ClientChannelInitializer extends ChannelInitializer<Channel> {
+    private ChannelInitializer<Channel> initializer(Endpoint target, boolean isFirstAttempt) {
+        return new ChannelInitializer<>() {
 
-        private final Endpoint target;
-        private final boolean isFirstAttempt;
-
-        ClientChannelInitializer(Endpoint target, boolean isFirstAttempt) {
-            this.target = target;
-            this.isFirstAttempt = isFirstAttempt;
-        }
-
-        @Override
-        protected void initChannel(Channel channel) {
-            ChannelPipeline pipeline = channel.pipeline();
-            tls.ifPresent(peerTls -> peerTls.addTo(pipeline, target, isFirstAttempt));
-            pipeline.addLast(
-                    new IdleStateHandler(KEEPALIVE_SECONDS, 0, 0),
-                    PeerFrameCodec.decoder(),
-                    new PeerConnection(channel));
-        }
+            @Override
+            protected void initChannel(Channel channel) {
+                ChannelPipeline pipeline = channel.pipeline();
+                tls.ifPresent(peerTls -> peerTls.addTo(pipeline, target, isFirstAttempt));
+                pipeline.addLast(
+                        new IdleStateHandler(KEEPALIVE_SECONDS, 0, 0),
+                        PeerFrameCodec.decoder(),
+                        new PeerConnection(channel));
+            }
+        };
     }
 }

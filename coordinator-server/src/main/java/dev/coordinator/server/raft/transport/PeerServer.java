@@ -416,23 +416,14 @@ public final class PeerServer implements RpcServer {
      * <p>A node that does not know the other nodes yet accepts every certificate with the role, and so does a node that
      * has had no leader for a while: it may have missed that a node joined, and could otherwise be locked out
      * permanently.
+     *
+     * @param hosts where the nodes listen, as far as known
+     * @param mayBeOutdated whether this node may have missed changes to the members
      */
-    public static final class PeerHostVerifier {
+    public record PeerHostVerifier(Supplier<List<String>> hosts, BooleanSupplier mayBeOutdated) {
 
         /** Accepts every peer; for servers that request no certificates. */
         public static final PeerHostVerifier ANY = new PeerHostVerifier(List::of, () -> true);
-
-        private final Supplier<List<String>> hosts;
-        private final BooleanSupplier mayBeOutdated;
-
-        /**
-         * @param hosts where the nodes listen, as far as known
-         * @param mayBeOutdated whether this node may have missed changes to the members
-         */
-        public PeerHostVerifier(Supplier<List<String>> hosts, BooleanSupplier mayBeOutdated) {
-            this.hosts = hosts;
-            this.mayBeOutdated = mayBeOutdated;
-        }
 
         boolean isAdmitted(X509Certificate certificate) {
             return isKnownNode(certificate) || mayBeOutdated.getAsBoolean();
