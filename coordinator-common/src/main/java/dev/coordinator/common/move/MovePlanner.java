@@ -29,10 +29,10 @@ public record MovePlanner(Pool pool, List<Instance> instances) {
         if (arriving.isPresent()) {
             return Optional.of(awaitHandover().setSuccessor(arriving.get().getInstanceId()));
         }
-        return nextPrimary()
-                .or(this::primary)
-                .filter(primary -> !isIn(site, primary))
-                .map(primary -> fromAnotherSite(request, drainedLabels));
+        Optional<Instance> primary = nextPrimary().or(this::primary);
+        return primary.isEmpty() || isIn(site, primary.get())
+                ? Optional.empty()
+                : Optional.of(fromAnotherSite(request, drainedLabels));
     }
 
     private DrainStep.Builder fromAnotherSite(PreviewDrainRequest request, Set<String> drainedLabels) {

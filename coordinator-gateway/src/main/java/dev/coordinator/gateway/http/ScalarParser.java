@@ -27,7 +27,7 @@ final class ScalarParser {
     /** Parses a value; empty if the text is invalid. */
     static Optional<Object> parse(FieldDescriptor field, String text) {
         return switch (field.getType()) {
-            case STRING -> Optional.<Object>of(text).filter(value -> isWellFormed(text));
+            case STRING -> isWellFormed(text) ? Optional.of(text) : Optional.empty();
             case BOOL ->
                 text.equals("true") || text.equals("false") ? Optional.of(text.equals("true")) : Optional.empty();
             case ENUM -> Optional.ofNullable(field.getEnumType().findValueByName(text));

@@ -92,14 +92,16 @@ final class TokenIssuer {
     private Principal principalOf(Map<String, Object> all, Set<String> variables) throws BadTokenException {
         Function<String, List<String>> values =
                 variable -> ClaimPath.values(all, variable.substring(Principal.CLAIMS.length()));
-        String principalName = name.resolve(variable -> Optional.of(values.apply(variable))
-                        .filter(found -> found.size() == 1)
-                        .map(found -> found.get(0)))
+        String principalName = name.resolve(variable -> onlyValue(values.apply(variable)))
                 .filter(Principal::isName)
                 .orElseThrow(() -> new BadTokenException(
                         AuthenticationFailure.badCredential("the token's claims yield no principal name of "
                                 + Principal.NAME_FORMAT + "; see jwt.name in the access file")));
         return new Principal(principalName, Maps.toMap(variables, values::apply));
+    }
+
+    private static Optional<String> onlyValue(List<String> values) {
+        return values.size() == 1 ? Optional.of(values.getFirst()) : Optional.empty();
     }
 
     /** Thrown when a token is invalid. */

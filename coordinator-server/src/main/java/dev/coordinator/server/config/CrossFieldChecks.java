@@ -66,9 +66,7 @@ record CrossFieldChecks(ResolvedSettings settings, ConfigErrors errors) {
 
     private void requireProtectedApi(ConfigKey<?> key, HostPort listen) {
         boolean admitsAnonymous = !settings.isSet(API_ACCESS)
-                && settings.find(API_TLS_CLIENT_AUTH)
-                        .filter(auth -> auth != ClientAuth.REQUIRED)
-                        .isPresent();
+                && settings.find(API_TLS_CLIENT_AUTH).orElse(ClientAuth.REQUIRED) != ClientAuth.REQUIRED;
         if (!settings.isSet(API_TLS_CERTIFICATE)) {
             reportPlaintext(key, listen, "api.tls.certificate and api.tls.key");
         } else if (admitsAnonymous) {

@@ -5,6 +5,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Paths as text. {@code ~/} is replaced by the home directory of the user that runs the node; nothing else is expanded.
@@ -85,10 +86,9 @@ public final class PathText {
     }
 
     private static Optional<Path> home() {
-        return Optional.ofNullable(System.getenv("HOME"))
-                .filter(home -> home.startsWith("/"))
-                .or(() -> Optional.ofNullable(System.getProperty("user.home")))
-                .filter(home -> home.startsWith("/"))
+        return Stream.of(System.getenv("HOME"), System.getProperty("user.home"))
+                .filter(home -> home != null && home.startsWith("/"))
+                .findFirst()
                 .map(Path::of);
     }
 }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -201,7 +202,7 @@ public final class ReloadedFiles<T> {
 
         /** As {@link BoundedTextFile#read}. */
         public String read(Path file) throws UnreadableException {
-            FileContent content = Optional.ofNullable(settled.get(file)).orElseGet(() -> FileContent.read(file));
+            FileContent content = Objects.requireNonNullElseGet(settled.get(file), () -> FileContent.read(file));
             contents.put(file, content);
             if (!content.isReadable()) {
                 throw new UnreadableException(content.text());

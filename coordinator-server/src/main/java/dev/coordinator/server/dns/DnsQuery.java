@@ -139,6 +139,7 @@ record DnsQuery(
         // Several questions have no defined answer (RFC 9619). Other lengths mean pointers or characters beyond ASCII.
         require(questions == 1 && bytes.length == name.length() + 1 + 4);
         Optional<Edns> edns = readEdns(in, records);
+        boolean isUnsupported = edns.isPresent() && edns.get().version() != 0;
         return new DnsQuery(
                 id,
                 flags,
@@ -147,7 +148,7 @@ record DnsQuery(
                 question.type(),
                 question.dnsClass(),
                 edns,
-                edns.filter(extension -> extension.version() != 0).map(extension -> Result.UNSUPPORTED_EDNS));
+                isUnsupported ? Optional.of(Result.UNSUPPORTED_EDNS) : Optional.empty());
     }
 
     /** Whether this is the query with which CoreDNS checks the health of a server. */

@@ -156,11 +156,11 @@ public final class ClusterProbe {
                     if (answer.isEmpty()) {
                         break;
                     }
-                    boolean isAccepted = answer.get().kind() == PeerRpcResponse.ResponseKind.HANDLED;
-                    found.put(other.getKey(), Optional.of(candidate).filter(id -> isAccepted));
-                    if (isAccepted) {
+                    if (answer.get().kind() == PeerRpcResponse.ResponseKind.HANDLED) {
+                        found.put(other.getKey(), Optional.of(candidate));
                         break;
                     }
+                    found.put(other.getKey(), Optional.empty());
                 }
             }
             return found;

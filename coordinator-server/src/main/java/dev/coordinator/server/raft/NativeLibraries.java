@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.rocksdb.RocksDB;
@@ -54,11 +53,8 @@ final class NativeLibraries {
         if (loaded) {
             return;
         }
-        Path folder = Optional.ofNullable(System.getenv("ROCKSDB_SHAREDLIB_DIR"))
-                .filter(given -> !given.isBlank())
-                .map(Path::of)
-                .orElseGet(() -> data.resolve(NAME))
-                .toAbsolutePath();
+        String given = System.getenv().getOrDefault("ROCKSDB_SHAREDLIB_DIR", "");
+        Path folder = (given.isBlank() ? data.resolve(NAME) : Path.of(given)).toAbsolutePath();
         List<String> reasons = new ArrayList<>();
         if (loadFrom(folder, reasons)) {
             loaded = true;

@@ -28,7 +28,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reader of the data of a stopped node: its last snapshot and every later entry, committed or not.
@@ -192,10 +194,10 @@ public final class OfflineLogReader implements Closeable {
     }
 
     private static List<PeerId> peers(LogEntry entry) {
-        List<PeerId> peers = new ArrayList<>();
-        Optional.ofNullable(entry.getOldPeers()).ifPresent(peers::addAll);
-        Optional.ofNullable(entry.getPeers()).ifPresent(peers::addAll);
-        return peers;
+        return Stream.of(entry.getOldPeers(), entry.getPeers())
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static DataDirectoryException damaged(String what) {

@@ -11,6 +11,7 @@ import dev.coordinator.server.membership.ProgressRule.StallCause;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
@@ -217,14 +218,16 @@ final class ProgressMonitor {
         appliedLately.add(subject.appliedIndex());
         long needed = appliedLately.size() > CHECKS_OF_LAG ? appliedLately.removeFirst() : appliedLately.getFirst();
         reports.values().removeIf(report -> checkCount - report.askedAtCheck() > CHECKS_OF_VALIDITY);
-        return voters.stream()
-                .flatMap(voter -> Optional.ofNullable(reports.get(voter.id()))
-                        .map(PeerReport::info)
-                        .filter(info -> info.node().equals(voter.id())
-                                && info.storageId().equals(voter.storageId()))
-                        .stream())
-                .filter(info -> info.lastLogIndex() >= needed || rule.isUnreachable())
-                .toList();
+        List<NodeInfo> peers = new ArrayList<>();
+        for (ClusterMember voter : voters) {
+            if (reports.get(voter.id()) instanceof PeerReport(NodeInfo info, var _)
+                    && info.node().equals(voter.id())
+                    && info.storageId().equals(voter.storageId())
+                    && (info.lastLogIndex() >= needed || rule.isUnreachable())) {
+                peers.add(info);
+            }
+        }
+        return peers;
     }
 
     private void announce(Optional<StallCause> cause) {

@@ -835,14 +835,14 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
             if (!reached && state != ReplicatorState.OFFLINE) {
                 return;
             }
-            Optional<ReplicatorState> before = Optional.ofNullable(lastStates.put(peer, state));
-            if (before.filter(state::equals).isPresent()) {
+            ReplicatorState before = lastStates.put(peer, state);
+            if (before == state) {
                 return;
             }
             if (reached) {
                 whenReached.accept(peer);
             }
-            if (before.isPresent()) {
+            if (before != null) {
                 String node =
                         PeerAddressResolver.nodeIdOf(peer).map(Object::toString).orElse("unknown");
                 LOG.info(reached ? "event=peer-reached node={}" : "event=peer-lost node={}", node);

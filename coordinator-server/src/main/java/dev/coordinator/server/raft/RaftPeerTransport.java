@@ -225,9 +225,11 @@ final class RaftPeerTransport implements PeerTransport {
     }
 
     private void transmit(Endpoint to, PeerRpcRequest message, Duration timeout, PeerCallback reply) {
-        Consumer<PeerRpcResponse> onRejection = rejection -> ReplacementNotice.in(rejection, clusterId)
-                .filter(notice -> isAddressOfVoter(to))
-                .ifPresent(notice -> noticeListener.accept(notice, to));
+        Consumer<PeerRpcResponse> onRejection = rejection -> {
+            if (isAddressOfVoter(to)) {
+                ReplacementNotice.in(rejection, clusterId).ifPresent(notice -> noticeListener.accept(notice, to));
+            }
+        };
         try {
             client.invokeAsync(
                     to,

@@ -208,7 +208,10 @@ final class TimedLogStorage extends RocksDBLogStorage {
     public void shutdown() {
         position.ifPresent(LogPositionFile::close);
         position = Optional.empty();
-        Optional.ofNullable(compactions.peekLast()).ifPresent(last -> compact(last.firstIndexKept()));
+        Compaction last = compactions.peekLast();
+        if (last != null) {
+            compact(last.firstIndexKept());
+        }
         super.shutdown();
     }
 

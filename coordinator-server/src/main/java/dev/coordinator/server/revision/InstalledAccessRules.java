@@ -167,13 +167,15 @@ public record InstalledAccessRules(
     /** Why rules with a revoked token must not be installed. The text continues the name of their revision. */
     public static Optional<String> objectionToTokens(RevokedTokens revokedTokens, String newRules) {
         List<String> callers = callersWith(revokedTokens, newRules);
-        return callers.stream()
-                .findFirst()
-                .map(name -> "would bring back a token that was revoked, for " + String.join(", ", callers)
-                        + ". Replace this copy of the folder with the one from which the cluster was last changed. If that"
-                        + " one is lost, give each such caller a new token: coordctl setup DIR --remove " + name
-                        + " --app "
-                        + name + " (or --operator, --reader, --backup)");
+        if (callers.isEmpty()) {
+            return Optional.empty();
+        }
+        String name = callers.getFirst();
+        return Optional.of("would bring back a token that was revoked, for " + String.join(", ", callers)
+                + ". Replace this copy of the folder with the one from which the cluster was last changed. If that"
+                + " one is lost, give each such caller a new token: coordctl setup DIR --remove " + name
+                + " --app "
+                + name + " (or --operator, --reader, --backup)");
     }
 
     private boolean isAncestorOf(RevisionHistory history) {

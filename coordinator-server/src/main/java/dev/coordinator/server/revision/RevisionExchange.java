@@ -445,9 +445,9 @@ public final class RevisionExchange {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                            RevisionReport.parser().parseFrom(message, PREFIX.length, message.length - PREFIX.length))
-                    .filter(report -> !report.getNodeId().isEmpty());
+            RevisionReport report =
+                    RevisionReport.parser().parseFrom(message, PREFIX.length, message.length - PREFIX.length);
+            return report.getNodeId().isEmpty() ? Optional.empty() : Optional.of(report);
         } catch (InvalidProtocolBufferException damaged) {
             return Optional.empty();
         }

@@ -265,17 +265,17 @@ public final class RevisionInstaller {
                     "the revision is for cluster " + content.getClusterId() + ", and this is cluster " + clusterId
                             + ". If it was restored, run: coordctl setup DIR --cluster-id " + clusterId + " --push");
         }
-        Optional<String> objection = rules.objection(revision.number(), revision.history(), newRules, false)
-                .filter(any -> !wasMissed)
-                .or(() -> push.flatMap(
-                        any -> InstalledAccessRules.objectionToTokens(revocations.includingAccessFile(), newRules)));
+        Optional<String> objection =
+                wasMissed ? Optional.empty() : rules.objection(revision.number(), revision.history(), newRules, false);
+        if (objection.isEmpty() && push.isPresent()) {
+            objection = InstalledAccessRules.objectionToTokens(revocations.includingAccessFile(), newRules);
+        }
         if (objection.isPresent()) {
             throw ofRevision("revision " + revision.number() + " " + objection.get());
         }
         try {
             ProposedRules proposed = ProposedRules.parse(files.access(), newRules, time);
-            if (push.filter(given -> !proposed.letAdminister(given.operatorToken()))
-                    .isPresent()) {
+            if (push.isPresent() && !proposed.letAdminister(push.get().operatorToken())) {
                 throw ofRevision(
                         "the revision would lock out the operator: its token could not administer the cluster");
             }

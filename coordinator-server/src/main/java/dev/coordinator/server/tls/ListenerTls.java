@@ -80,10 +80,12 @@ public final class ListenerTls {
         for (ContextKey kind : contexts.keySet()) {
             fresh.put(kind, build(kind, material));
         }
-        Optional<String> distrust = sources.role()
-                .flatMap(role -> material.findDistrust(time.instant()))
-                .map(why -> "is not issued by an authority in "
-                        + sources.authorities().orElseThrow() + ", so the other nodes reject it: " + why);
+        Optional<String> distrust = Optional.empty();
+        if (sources.role().isPresent()) {
+            distrust = material.findDistrust(time.instant())
+                    .map(why -> "is not issued by an authority in "
+                            + sources.authorities().orElseThrow() + ", so the other nodes reject it: " + why);
+        }
         return new LoadedContexts(material, distrust, fresh);
     }
 

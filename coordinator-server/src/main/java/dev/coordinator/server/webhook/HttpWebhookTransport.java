@@ -1,5 +1,6 @@
 package dev.coordinator.server.webhook;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
@@ -21,6 +22,7 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -191,10 +193,8 @@ final class HttpWebhookTransport implements WebhookTransport {
                     .min(BigInteger.valueOf(MAX_RETRY_AFTER.toSeconds()))
                     .longValue());
         }
-        Duration asked = Optional.ofNullable(DateFormatter.parseHttpDate(text))
-                .map(date -> Duration.between(time.instant(), date.toInstant()))
-                .filter(delay -> !delay.isNegative())
-                .orElse(Duration.ZERO);
-        return asked.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : asked;
+        Date date = DateFormatter.parseHttpDate(text);
+        Duration asked = date == null ? Duration.ZERO : Duration.between(time.instant(), date.toInstant());
+        return asked.isNegative() ? Duration.ZERO : Comparators.min(asked, MAX_RETRY_AFTER);
     }
 }

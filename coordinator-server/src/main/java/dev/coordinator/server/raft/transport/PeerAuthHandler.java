@@ -129,11 +129,10 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
     }
 
     private Optional<String> findRejectionReason(Optional<X509Certificate> shown) {
-        if (shown.filter(own -> SubjectAlternativeNames.hasUri(own, CertificateRoles.RAFT_PEER))
-                .isEmpty()) {
+        if (shown.isEmpty() || !SubjectAlternativeNames.hasUri(shown.get(), CertificateRoles.RAFT_PEER)) {
             return Optional.of("its certificate lacks URI:" + CertificateRoles.RAFT_PEER);
         }
-        return shown.filter(isExpected).isPresent()
+        return isExpected.test(shown.get())
                 ? Optional.empty()
                 : Optional.of("its certificate names no host where a node of this cluster listens: "
                         + String.join(", ", SubjectAlternativeNames.list(shown.get())));

@@ -44,7 +44,7 @@ final class PeerClientTls {
     /** Adds TLS to a connection to {@code called}. The certificate must name that host. */
     void addTo(ChannelPipeline pipeline, Endpoint called, boolean isFirstAttempt) {
         Optional<SslContext> preferred =
-                boringSsl.filter(context -> isFirstAttempt && ListenerTls.usesBoringSsl(context));
+                isFirstAttempt ? boringSsl.filter(ListenerTls::usesBoringSsl) : Optional.empty();
         SslContext context = preferred.orElse(jdk);
         String host = HostPort.withoutLastDot(called.getIp());
         boolean javaChecksHost = javaCanCheck(host);

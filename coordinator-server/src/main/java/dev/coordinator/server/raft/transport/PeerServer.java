@@ -254,9 +254,10 @@ public final class PeerServer implements RpcServer {
             }
             IncomingRequest incoming = new IncomingRequest(this, number);
             Object request = rpc.parseRequest(frame.nioBuffer());
-            Optional<ReplacementNotice> due =
-                    notice.filter(own -> request instanceof PeerRpcRequest message && own.concerns(message));
-            if (due.isPresent()) {
+            Optional<ReplacementNotice> due = notice;
+            if (due.isPresent()
+                    && request instanceof PeerRpcRequest message
+                    && due.get().concerns(message)) {
                 tellOldNode(due.get(), incoming);
             } else if (isMember()) {
                 dispatch(processor, request, incoming);
