@@ -1,10 +1,9 @@
 package dev.coordinator.common.backup;
 
+import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupSource;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -45,15 +44,11 @@ public final class RestoreChecks {
     /** Returns a warning if the clock of a restore is behind the backup. It is unknown which of the two is wrong. */
     public static Optional<String> clockWarning(long savedMillis, long nowMillis) {
         return savedMillis - nowMillis > USUAL_CLOCK_DIFFERENCE.toMillis()
-                ? Optional.of("Warning: the backup was saved at " + wholeSeconds(savedMillis)
+                ? Optional.of("Warning: the backup was saved at " + WallTimeText.of(savedMillis)
                         + ", but the time of this restore"
-                        + " is " + wholeSeconds(nowMillis)
+                        + " is " + WallTimeText.of(nowMillis)
                         + ". If the latter is wrong, correct the clock and begin again:"
                         + " epochs could be lower than those of an earlier restore.")
                 : Optional.empty();
-    }
-
-    private static Instant wholeSeconds(long wallMillis) {
-        return Instant.ofEpochMilli(wallMillis).truncatedTo(ChronoUnit.SECONDS);
     }
 }

@@ -22,8 +22,6 @@ public final class BoundedTextFile {
     /** The file cannot be read. The message continues the file's name: {@code does not exist}. */
     public static final class UnreadableException extends IOException {
 
-        private static final long serialVersionUID = 1L;
-
         public UnreadableException(String why) {
             super(why);
         }
@@ -38,9 +36,9 @@ public final class BoundedTextFile {
     public static String read(Path file) throws UnreadableException {
         try (InputStream in = Files.newInputStream(file)) {
             return read(in);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new UnreadableException("does not exist");
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw new UnreadableException("is not readable by this user");
         } catch (UnreadableException | CharConversionException e) {
             throw new UnreadableException(String.valueOf(e.getMessage()));

@@ -54,7 +54,7 @@ public final class ShortCommand {
                     throw new IOException(name + " has printed more than " + MAX_OUTPUT_BYTES + " bytes");
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(name + " was interrupted");
         } finally {

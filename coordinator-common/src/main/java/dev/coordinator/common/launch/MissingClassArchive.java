@@ -78,18 +78,14 @@ public final class MissingClassArchive {
         if (System.getProperty(PROPERTY) == null) {
             return;
         }
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        time.sleep(delay);
-                        writeInBackground(variable, classList, time);
-                    } catch (InterruptedException stopping) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "class-archive");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("class-archive").start(() -> {
+            try {
+                time.sleep(delay);
+                writeInBackground(variable, classList, time);
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /**

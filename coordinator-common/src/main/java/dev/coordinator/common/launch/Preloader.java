@@ -17,18 +17,12 @@ import javax.crypto.Cipher;
  * Background task that loads what Java would otherwise read from its own folder or from the jars at first use. That can be
  * months after the start, when an update has replaced or removed these files. What is loaded or open stays usable.
  */
-public final class Preloader implements Runnable {
+public final class Preloader {
 
     /** Most commands have ended by then, and other processes have finished their start. */
     private static final Duration DELAY = Duration.ofSeconds(2);
 
-    private final Time time;
-    private final List<Callable<?>> ofProgram;
-
-    private Preloader(Time time, List<Callable<?>> ofProgram) {
-        this.time = time;
-        this.ofProgram = ofProgram;
-    }
+    private Preloader() {}
 
     /**
      * Starts the task.
@@ -36,13 +30,10 @@ public final class Preloader implements Runnable {
      * @param ofProgram loads what only this program needs
      */
     public static void start(Time time, List<Callable<?>> ofProgram) {
-        Thread thread = new Thread(new Preloader(time, ofProgram), "preloader");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("preloader").start(() -> loadAll(time, ofProgram));
     }
 
-    @Override
-    public void run() {
+    private static void loadAll(Time time, List<Callable<?>> ofProgram) {
         try {
             time.sleep(DELAY);
         } catch (InterruptedException stopping) {
@@ -60,7 +51,7 @@ public final class Preloader implements Runnable {
 
     private static void load(Callable<?> part) {
         try {
-            Object unused = part.call();
+            var _ = part.call();
         } catch (Exception | LinkageError unavailable) {
             // The program may never need this part. If it does, it reports the failure then.
         }

@@ -15,7 +15,7 @@ final class EmptyFlushFilter extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         hasWritten = true;
-        var unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class FairQuota {
 
     /** Releases a permit. */
     public synchronized void release(String caller) {
-        byCaller.computeIfPresent(caller, (same, own) -> own == 1 ? null : own - 1);
+        byCaller.computeIfPresent(caller, (_, own) -> own == 1 ? null : own - 1);
         inUse--;
     }
 

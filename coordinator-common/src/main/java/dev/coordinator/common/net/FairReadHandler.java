@@ -53,7 +53,7 @@ final class FairReadHandler extends ChannelDuplexHandler {
         if (isMoreLikely) {
             isMoreLikely = false;
             isDeferred = true;
-            var unused = ctx.executor().schedule(() -> readDeferred(ctx), 0, TimeUnit.NANOSECONDS);
+            var _ = ctx.executor().schedule(() -> readDeferred(ctx), 0, TimeUnit.NANOSECONDS);
         } else {
             ctx.read();
         }

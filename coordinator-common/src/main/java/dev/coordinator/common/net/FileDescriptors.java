@@ -33,6 +33,6 @@ public final class FileDescriptors {
     /** @param limit negative if the process has none */
     static int connections(long limit, long open, int processors) {
         long left = limit < 0 ? Long.MAX_VALUE : limit - open - RESERVE - (long) RESERVE_PER_PROCESSOR * processors;
-        return (int) Math.max(MIN_CONNECTIONS, Math.min(Integer.MAX_VALUE, left));
+        return Math.clamp(left, MIN_CONNECTIONS, Integer.MAX_VALUE);
     }
 }

@@ -92,9 +92,7 @@ final class HandshakeQueue<T> {
                 turns.addLast(turn);
             }
         }
-        for (int i = refused.size() - 1; i >= 0; i--) {
-            turns.addFirst(refused.get(i));
-        }
+        refused.reversed().forEach(turns::addFirst);
         if (next == null) {
             return Optional.empty();
         }

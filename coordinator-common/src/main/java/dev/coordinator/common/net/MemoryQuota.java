@@ -48,7 +48,7 @@ public final class MemoryQuota {
     }
 
     private void release(String caller, long less) {
-        byCaller.computeIfPresent(caller, (same, own) -> own == less ? null : own - less);
+        byCaller.computeIfPresent(caller, (_, own) -> own == less ? null : own - less);
         reservedBytes.addAndGet(-less);
     }
 

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslContext;
@@ -110,7 +109,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
         this.onHandshake = onHandshake;
         this.onEnd = onEnd;
         // Not in channelInactive: a connection that closes while it moves has lost its handlers by then.
-        var unused = channel.closeFuture().addListener(closed -> onEnd.run());
+        var _ = channel.closeFuture().addListener(closed -> onEnd.run());
         phase = Phase.HANDSHAKING;
         SslHandler tls = context.newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(0);
@@ -138,8 +137,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
         deadline.cancel(false);
         channel.config().setAutoRead(false);
         // The extra turn lets the tasks end that the old thread has queued for this connection.
-        var unused =
-                channel.deregister().addListener(left -> listener.executor().execute(this::passToServer));
+        var _ = channel.deregister().addListener(left -> listener.executor().execute(this::passToServer));
     }
 
     private void passToServer() {
@@ -163,7 +161,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
     }
 
     private static void close(Channel channel) {
-        ChannelFuture unused = channel.close();
+        var _ = channel.close();
     }
 
     /** Last handler until the server adds its own. */

@@ -24,7 +24,6 @@ public final class RateLimiter {
 
     /** When the bucket of each caller is full again. */
     private final Map<String, Long> fullAtNanos = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {

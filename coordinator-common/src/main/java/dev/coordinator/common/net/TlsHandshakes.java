@@ -59,7 +59,7 @@ public final class TlsHandshakes {
 
     public TlsHandshakes(Time time) {
         waiting = new HandshakeQueue<>(NewTlsConnection::isGone, time);
-        var unused = loop.scheduleWithFixedDelay(waiting::removeGone, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
+        var _ = loop.scheduleWithFixedDelay(waiting::removeGone, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The thread on which a server channel with an {@link #acceptor} must run. */
@@ -88,7 +88,7 @@ public final class TlsHandshakes {
                 Channel channel = (Channel) accepted;
                 channel.pipeline()
                         .addFirst(new NewTlsConnection(listener, channel, tls, isWelcome, TlsHandshakes.this));
-                var unused = loop.register(channel);
+                var _ = loop.register(channel);
             }
         };
     }
@@ -108,7 +108,7 @@ public final class TlsHandshakes {
     private void scheduleNext() {
         if (!isScheduled && hasRoom() && !waiting.isEmpty() && !loop.isShuttingDown()) {
             isScheduled = true;
-            var unused = loop.schedule(this::beginNext, 0, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::beginNext, 0, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -126,7 +126,7 @@ public final class TlsHandshakes {
     private void begin(NewTlsConnection connection) {
         Promise<Boolean> ended = loop.newPromise();
         Future<?> overdue = loop.schedule(() -> ended.trySuccess(true), COUNTED_MILLIS, TimeUnit.MILLISECONDS);
-        var unused = ended.addListener(any -> {
+        var _ = ended.addListener(_ -> {
             overdue.cancel(false);
             inProgress.release(connection.address());
             awaitingServer.remove(connection);

@@ -112,7 +112,7 @@ public record NodeFile(
         if (!READABLE_FORMATS.contains(values.get("node_file_format"))) {
             throw new IllegalArgumentException("was written by a newer release. Install that release first");
         }
-        String unused = require(values, END);
+        var _ = require(values, END);
         RevisionHistory history = RevisionHistory.parse(values.getOrDefault("history", ""));
         if (!history.entries().isEmpty() && history.number() != number(values, "revision")) {
             throw new IllegalArgumentException("is damaged: 'history' doesn't end with its revision. Copy it again");
@@ -151,7 +151,7 @@ public record NodeFile(
             public void suspect(String location, String what) {}
         });
         if (!places.isEmpty() && text.contains("node_file_format")) {
-            throw new IllegalArgumentException("is damaged" + places.get(0) + ". Copy it again");
+            throw new IllegalArgumentException("is damaged" + places.getFirst() + ". Copy it again");
         }
         Map<String, String> values = new HashMap<>();
         if (document.orElse(null) instanceof YamlNode.Mapping mapping) {

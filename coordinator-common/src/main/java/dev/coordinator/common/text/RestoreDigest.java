@@ -1,8 +1,7 @@
 package dev.coordinator.common.text;
 
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** The last part of a restored cluster's id. By it, each node verifies that it restores the same as the others. */
@@ -20,11 +19,12 @@ public final class RestoreDigest {
      */
     public static String of(String fingerprint, long createdMillis, long epochFloor, boolean unsafeNow) {
         String text = fingerprint + " " + createdMillis + " " + epochFloor + " " + unsafeNow;
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash, 0, BYTES);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
-        }
+        return HexFormat.of()
+                .formatHex(
+                        Hashing.sha256()
+                                .hashString(text, StandardCharsets.UTF_8)
+                                .asBytes(),
+                        0,
+                        BYTES);
     }
 }

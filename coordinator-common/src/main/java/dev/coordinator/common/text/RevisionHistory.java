@@ -70,7 +70,7 @@ public record RevisionHistory(List<RevisionEntry> entries) {
     }
 
     public Optional<RevisionEntry> last() {
-        return entries.isEmpty() ? Optional.empty() : Optional.of(entries.get(entries.size() - 1));
+        return entries.isEmpty() ? Optional.empty() : Optional.of(entries.getLast());
     }
 
     /** Number of the last revision; 0 if there is none. */
@@ -81,7 +81,7 @@ public record RevisionHistory(List<RevisionEntry> entries) {
     /** Whether the last revision of another history is missing here. False if this one doesn't reach back so far. */
     public boolean hasMissed(RevisionHistory other) {
         return !entries.isEmpty()
-                && other.number() >= entries.get(0).number()
+                && other.number() >= entries.getFirst().number()
                 && !entries.contains(other.last().orElseThrow());
     }
 

@@ -135,8 +135,7 @@ public final class YamlParser {
                 text.substring(0, text.indexOf(codePoint) + 1).lines().toList();
         return linesUpToIt.isEmpty()
                 ? label
-                : label + ":" + linesUpToIt.size() + ":"
-                        + linesUpToIt.get(linesUpToIt.size() - 1).length();
+                : label + ":" + linesUpToIt.size() + ":" + linesUpToIt.getLast().length();
     }
 
     private static String line(String text, int number) {

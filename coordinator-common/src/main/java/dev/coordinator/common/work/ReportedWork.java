@@ -63,7 +63,7 @@ public record ReportedWork(Instance instance) {
             return new GroupSighting(SightedState.RUNNING, "");
         }
         Optional<Duration> slowStart = number(instance.getLabelsMap(), GroupLabels.STILL_STARTING)
-                .map(seconds -> Duration.ofSeconds(Longs.constrainToRange(seconds, 0, MAX_START_SECONDS)));
+                .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, MAX_START_SECONDS)));
         return new GroupSighting(
                 parts.isEmpty() || slowStart.isPresent() ? SightedState.STARTING : SightedState.PART_DOWN,
                 String.join("; ", parts),

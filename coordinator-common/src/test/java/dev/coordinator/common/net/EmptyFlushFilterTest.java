@@ -24,7 +24,7 @@ final class EmptyFlushFilterTest {
     @Test
     void onlyAFlushAfterAWritePasses() {
         channel.flush();
-        var unused = channel.write("first");
+        var _ = channel.write("first");
         channel.flush().flush();
 
         assertThat(channel.outboundMessages()).containsExactly("first");
@@ -33,8 +33,8 @@ final class EmptyFlushFilterTest {
 
     @Test
     void whatIsWrittenDuringAFlushIsFlushedToo() {
-        var unused = channel.write("first").addListener(sent -> {
-            var unusedToo = channel.writeAndFlush("second");
+        var _ = channel.write("first").addListener(sent -> {
+            var _ = channel.writeAndFlush("second");
         });
         channel.flush();
 

@@ -3,7 +3,7 @@ package dev.coordinator.gateway.http;
 import dev.coordinator.v1.CheckInRequest;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /**
  * Designated instances whose long poll has returned. Their pool has no primary until their next check-in, so that
@@ -13,12 +13,12 @@ final class AwaitedInstances {
 
     private static final int MAX_INSTANCES = 4096;
 
-    private final Set<List<String>> poolsAndInstances = new LinkedHashSet<>();
+    private final SequencedSet<List<String>> poolsAndInstances = new LinkedHashSet<>();
 
     synchronized void add(CheckInRequest checkIn) {
         poolsAndInstances.add(key(checkIn));
         if (poolsAndInstances.size() > MAX_INSTANCES) {
-            poolsAndInstances.remove(poolsAndInstances.iterator().next());
+            poolsAndInstances.removeFirst();
         }
     }
 

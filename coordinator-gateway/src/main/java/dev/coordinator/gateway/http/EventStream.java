@@ -41,7 +41,7 @@ final class EventStream {
         if (version.equals(HttpVersion.HTTP_1_1)) {
             head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
-        ChannelFuture unused = channel.write(head);
+        var _ = channel.write(head);
     }
 
     /** @param taken called when the data has been sent */
@@ -61,7 +61,6 @@ final class EventStream {
     }
 
     void end() {
-        ChannelFuture unused =
-                channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
+        var _ = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
     }
 }

@@ -59,7 +59,7 @@ final class GatewayJsonReader {
         String text;
         try {
             text = TextDecoder.charsetOf(bytes).newDecoder().decode(bytes).toString();
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw malformed("it is not UTF-8");
         }
         try {
@@ -70,7 +70,7 @@ final class GatewayJsonReader {
             }
         } catch (MalformedJsonException e) {
             throw malformed(describe(e, text));
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw malformed("it is incomplete");
         } catch (IOException e) {
             throw malformed(String.valueOf(e.getMessage()));
@@ -262,7 +262,7 @@ final class GatewayJsonReader {
         int line = Integer.parseInt(advice.group(1));
         int column = Integer.parseInt(advice.group(2));
         String near = text.lines().skip(line - 1L).findFirst().orElse("");
-        int begin = Math.min(near.length(), Math.max(0, column - 3));
+        int begin = Math.clamp(column - 3, 0, near.length());
         return "line " + line + ", column " + column + ", at "
                 + HttpError.quoted(near.substring(begin, Math.min(near.length(), begin + EXCERPT_CHARACTERS)))
                 + ": names and strings need double quotes; comments, trailing commas and words other than true, false"

@@ -11,7 +11,6 @@ import dev.coordinator.time.Time;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DuplexChannel;
@@ -236,7 +235,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void close() {
-        ChannelFuture unused = channel.close();
+        var _ = channel.close();
     }
 
     /**
@@ -257,7 +256,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         FullHttpResponse response = response(GatewayResponse.of(httpError), false);
         response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         // Bypasses the compressor, which expects a request for each response.
-        ChannelFuture unused = channel.pipeline()
+        var _ = channel.pipeline()
                 .context(HttpContentCompressor.class)
                 .writeAndFlush(response)
                 .addListener(sent -> shutdownOutput());
@@ -268,7 +267,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** Signals the end of the response. With TLS, closing the connection does that. */
     private void shutdownOutput() {
         if (channel instanceof DuplexChannel duplex && channel.pipeline().get(SslHandler.class) == null) {
-            ChannelFuture unused = duplex.shutdownOutput();
+            var _ = duplex.shutdownOutput();
         }
     }
 

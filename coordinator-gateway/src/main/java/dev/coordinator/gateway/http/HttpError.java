@@ -89,7 +89,7 @@ record HttpError(HttpResponseStatus httpStatus, Status status, Map<String, Strin
             if (detail.is(type)) {
                 try {
                     return Optional.of(detail.unpack(type));
-                } catch (InvalidProtocolBufferException e) {
+                } catch (InvalidProtocolBufferException _) {
                     return Optional.empty();
                 }
             }

@@ -49,15 +49,14 @@ record LoadBalancerProbe(
                             + " stopping, else 503. For the health checks of load balancers.",
                     rpc(PoolServiceGrpc.getGetInstanceMethod(), INSTANCE + ":primary"),
                     false,
-                    (gatewayRequest, response) ->
-                            role(response, Set.of(Role.ROLE_PRIMARY, Role.ROLE_DRAINING), "NOT_PRIMARY")),
+                    (_, response) -> role(response, Set.of(Role.ROLE_PRIMARY, Role.ROLE_DRAINING), "NOT_PRIMARY")),
             new LoadBalancerProbe(
                     "IsStandby",
                     "Whether an instance is a standby: 200 while it is live, may become primary and isn't, else 503."
                             + " For the health checks of load balancers.",
                     rpc(PoolServiceGrpc.getGetInstanceMethod(), INSTANCE + ":standby"),
                     false,
-                    (gatewayRequest, response) -> role(response, Set.of(Role.ROLE_STANDBY), "NOT_STANDBY")),
+                    (_, response) -> role(response, Set.of(Role.ROLE_STANDBY), "NOT_STANDBY")),
             new LoadBalancerProbe(
                     "GetPrimary",
                     "The primary of a pool: 200, or 503 while there is none. The headers Coordinator-Primary,"
@@ -132,13 +131,13 @@ record LoadBalancerProbe(
         if (given == null) {
             return "";
         }
-        if (given.size() > 1 || !SCHEMES.contains(given.get(0))) {
+        if (given.size() > 1 || !SCHEMES.contains(given.getFirst())) {
             throw new RequestRejectedException(HttpError.invalidField(
                     "INVALID_FIELD",
                     HttpError.quoted(REDIRECT),
                     "must be http or https, once, not " + HttpError.quoted(String.join(", ", given))));
         }
-        return given.get(0);
+        return given.getFirst();
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.coordinator.gateway.http;
 
 import dev.coordinator.common.net.MemoryQuota;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -97,7 +96,7 @@ class PausableRequestDecoder extends HttpRequestDecoder {
                 ctx.fireUserEventTriggered(NEXT_REQUEST_WAITS);
             } else {
                 onOverMemory.run();
-                ChannelFuture unused = ctx.close();
+                var _ = ctx.close();
             }
         }
     }

@@ -3,8 +3,6 @@ package dev.coordinator.gateway.http;
 /** Thrown when a request is rejected before a service has received it. The request had no effect. */
 final class RequestRejectedException extends Exception {
 
-    private static final long serialVersionUID = 1;
-
     private final transient HttpError httpError;
 
     RequestRejectedException(HttpError httpError) {

@@ -29,7 +29,7 @@ final class Router {
         for (Route route : all) {
             PathShape key =
                     new PathShape(route.path().parts().size(), route.path().verb());
-            byShape.computeIfAbsent(key, any -> new ArrayList<>()).add(route);
+            byShape.computeIfAbsent(key, _ -> new ArrayList<>()).add(route);
         }
     }
 

@@ -41,8 +41,7 @@ record RpcHandler(RpcRoute rpcRoute, Channel channel, Translation translation) i
 
     /** Returns a handler that sends the response of the call as JSON. */
     static RpcHandler plain(RpcRoute rpcRoute, Channel channel) {
-        return new RpcHandler(
-                rpcRoute, channel, (gatewayRequest, response) -> GatewayResponse.json(GatewayJson.print(response)));
+        return new RpcHandler(rpcRoute, channel, (_, response) -> GatewayResponse.json(GatewayJson.print(response)));
     }
 
     @Override

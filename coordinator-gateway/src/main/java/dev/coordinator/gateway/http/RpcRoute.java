@@ -180,7 +180,7 @@ record RpcRoute(
             if (each.getValue().size() > 1 || !seen.add(field)) {
                 throw invalid(name, "must be set only once");
             }
-            String text = each.getValue().get(0);
+            String text = each.getValue().getFirst();
             message.setField(
                     field,
                     ScalarParser.parse(field, text)

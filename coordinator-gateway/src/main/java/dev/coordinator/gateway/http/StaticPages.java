@@ -1,5 +1,6 @@
 package dev.coordinator.gateway.http;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
@@ -14,8 +15,6 @@ import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -141,11 +140,7 @@ final class StaticPages {
 
     /** Returns a weak tag, because the compressed and the plain file share it. */
     private static String tag(ByteString text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.toByteArray());
-            return "W/\"" + HexFormat.of().formatHex(digest, 0, ETAG_BYTES) + "\"";
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] digest = Hashing.sha256().hashBytes(text.toByteArray()).asBytes();
+        return "W/\"" + HexFormat.of().formatHex(digest, 0, ETAG_BYTES) + "\"";
     }
 }

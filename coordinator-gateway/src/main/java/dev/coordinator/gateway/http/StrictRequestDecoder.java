@@ -37,7 +37,7 @@ final class StrictRequestDecoder extends PausableRequestDecoder {
     protected boolean isContentAlwaysEmpty(HttpMessage message) {
         List<String> codings = message.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
         if (!codings.isEmpty()) {
-            if (codings.size() > 1 || !codings.get(0).equalsIgnoreCase("chunked")) {
+            if (codings.size() > 1 || !codings.getFirst().equalsIgnoreCase("chunked")) {
                 throw new IllegalArgumentException("the only supported transfer coding is chunked");
             }
             if (!message.protocolVersion().equals(HttpVersion.HTTP_1_1)) {

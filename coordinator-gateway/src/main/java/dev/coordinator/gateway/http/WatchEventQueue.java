@@ -3,7 +3,6 @@ package dev.coordinator.gateway.http;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,7 +73,7 @@ final class WatchEventQueue {
             if (claimTurn()) {
                 // The loop reads its sockets before it takes a scheduled task, but logs only the failure of a plain
                 // one.
-                Future<?> unused = loop.schedule(() -> loop.execute(this::takeTurn), 0, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(() -> loop.execute(this::takeTurn), 0, TimeUnit.NANOSECONDS);
             }
         }
     }

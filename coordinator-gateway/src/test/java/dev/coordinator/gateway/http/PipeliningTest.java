@@ -9,7 +9,6 @@ import dev.coordinator.gateway.http.HttpGateway.Timeouts;
 import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -183,7 +182,7 @@ final class PipeliningTest {
         connection.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelReadComplete(ChannelHandlerContext ctx) {
-                ChannelFuture unused = ctx.close();
+                var _ = ctx.close();
             }
         });
         send(request("now", "", 0).repeat(5_000));

@@ -262,7 +262,7 @@ public final class AccessControl {
                     .flatMap(String::lines)
                     .filter(line -> !line.isBlank() && !line.stripLeading().startsWith("#"))
                     .forEach(line -> digest.putString(line.stripTrailing() + "\n", StandardCharsets.UTF_8));
-            Matcher heading = REVISION.matcher(texts.get(0));
+            Matcher heading = REVISION.matcher(texts.getFirst());
             return new RulesInForce(
                     digest.hash().toString().substring(0, DIGITS),
                     heading.lookingAt() ? Integer.parseInt(heading.group(1)) : 0);

@@ -67,7 +67,7 @@ final class AccessPolicy {
         this.knowsRevocations = revocations.isComplete();
         accessRules.tokens().stream()
                 .filter(token -> !revocations.tokens().contains(token.hash().id()))
-                .forEach(token -> tokens.computeIfAbsent(token.hash().index(), none -> new ArrayList<>())
+                .forEach(token -> tokens.computeIfAbsent(token.hash().index(), _ -> new ArrayList<>())
                         .add(token));
     }
 
@@ -185,7 +185,7 @@ final class AccessPolicy {
             return cache(statusByToken, hash, accept(verified.principal(), "jwt", verified.expiresAtMillis()));
         } catch (TokenIssuer.BadTokenException e) {
             return CredentialStatus.invalid(this, e.failure());
-        } catch (ParseException e) {
+        } catch (ParseException _) {
             return CredentialStatus.invalid(
                     this, AuthenticationFailure.badCredential("the token's claims can't be read"));
         }
@@ -351,7 +351,7 @@ final class AccessPolicy {
         private static Optional<String> onlyName(Stream<Glob> patterns) {
             List<Optional<String>> names =
                     patterns.map(Glob::literal).distinct().toList();
-            return names.size() == 1 ? names.get(0) : Optional.empty();
+            return names.size() == 1 ? names.getFirst() : Optional.empty();
         }
 
         boolean allows(RequiredPermission required) {
@@ -375,7 +375,6 @@ final class AccessPolicy {
 
         private final RateLimiter failures;
         private final Map<TokenHash, Boolean> validTokens = new LinkedHashMap<>(16, 0.75f, true) {
-            private static final long serialVersionUID = 1;
 
             @Override
             protected boolean removeEldestEntry(Map.Entry<TokenHash, Boolean> eldest) {
@@ -401,7 +400,7 @@ final class AccessPolicy {
         }
 
         void recordInvalid(String source) {
-            boolean unused = failures.tryAcquire(source);
+            var _ = failures.tryAcquire(source);
         }
     }
 }

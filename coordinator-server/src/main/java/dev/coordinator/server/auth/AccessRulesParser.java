@@ -140,7 +140,7 @@ final class AccessRulesParser {
                     .toList()
                     .toString();
             for (String name : grant.list("to", MAX_NAMES, Function.identity())) {
-                grants.computeIfAbsent(name, first -> new ArrayList<>()).add(permitted);
+                grants.computeIfAbsent(name, _ -> new ArrayList<>()).add(permitted);
             }
         }
         Map<String, ListedCaller> callers = new TreeMap<>();
@@ -388,7 +388,7 @@ final class AccessRulesParser {
     private static Glob namePattern(String text) {
         require(!text.contains(","), text, "must be one name; write each name as a separate entry");
         return NameTemplate.parse(text)
-                .toGlob(variable -> {
+                .toGlob(_ -> {
                     throw new IllegalArgumentException("must have no variables; * stands for any characters");
                 })
                 .orElseThrow();

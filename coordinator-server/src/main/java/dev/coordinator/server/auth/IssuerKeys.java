@@ -229,7 +229,7 @@ final class IssuerKeys {
             return Optional.of(new RSAKey.Builder(
                             (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(bytes)))
                     .build());
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return Optional.empty();
         }
     }

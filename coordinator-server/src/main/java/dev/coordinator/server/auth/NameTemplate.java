@@ -157,7 +157,7 @@ final class NameTemplate {
         return new NameTemplate(pieces.stream()
                         .map(piece -> piece instanceof Piece.Variable ? new Piece.Star() : piece)
                         .toList())
-                .toGlob(variable -> Optional.empty())
+                .toGlob(_ -> Optional.empty())
                 .orElseThrow()
                 .matches(name);
     }
@@ -169,10 +169,10 @@ final class NameTemplate {
             return canProduce(pattern);
         }
         if (variables().isEmpty()) {
-            return Glob.parse(pattern).matches(resolve(none -> Optional.empty()).orElseThrow());
+            return Glob.parse(pattern).matches(resolve(_ -> Optional.empty()).orElseThrow());
         }
-        String begin = pieces.get(0) instanceof Piece.Text(String text) ? text : "";
-        String end = pieces.get(pieces.size() - 1) instanceof Piece.Text(String text) ? text : "";
+        String begin = pieces.getFirst() instanceof Piece.Text(String text) ? text : "";
+        String end = pieces.getLast() instanceof Piece.Text(String text) ? text : "";
         String wantedBegin = pattern.substring(0, firstStar);
         String wantedEnd = pattern.substring(pattern.lastIndexOf('*') + 1);
         return (begin.startsWith(wantedBegin) || wantedBegin.startsWith(begin))

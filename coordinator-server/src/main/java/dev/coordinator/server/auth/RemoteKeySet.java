@@ -86,7 +86,7 @@ final class RemoteKeySet {
         if (unknownSince.size() >= MAX_UNKNOWN_KEYS) {
             unknownSince.clear();
         }
-        long firstSeen = unknownSince.computeIfAbsent(keyId.hashCode(), none -> started);
+        long firstSeen = unknownSince.computeIfAbsent(keyId.hashCode(), _ -> started);
         wantedEarly = true;
         fetchIfDue();
         return lastSuccessful > firstSeen;

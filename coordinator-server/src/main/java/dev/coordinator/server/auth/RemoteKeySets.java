@@ -1,6 +1,5 @@
 package dev.coordinator.server.auth;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.server.auth.KeySetSource.KeyUrl;
 import dev.coordinator.time.Time;
 import java.util.Collection;
@@ -29,10 +28,8 @@ final class RemoteKeySets {
     RemoteKeySets(Runnable onChange, Time time) {
         this.time = time;
         this.onChange = onChange;
-        ThreadFactory threads = new ThreadFactoryBuilder()
-                .setDaemon(true)
-                .setNameFormat("coordinator-key-sets")
-                .build();
+        ThreadFactory threads =
+                Thread.ofPlatform().daemon().name("coordinator-key-sets").factory();
         // Each key set has at most one task, so the number of issuers limits the threads.
         fetching = Executors.newCachedThreadPool(threads);
         timer = time.newScheduler(threads);

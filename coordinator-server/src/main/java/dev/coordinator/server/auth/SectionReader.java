@@ -96,9 +96,7 @@ final class SectionReader {
     }
 
     <T> Optional<T> required(String key, Function<String, T> meaning) {
-        if (!hasKey(key)) {
-            errors.addAt(written.location(), fullName(key) + ": is required");
-        }
+        requireKey(key);
         return optional(key, meaning);
     }
 
@@ -112,10 +110,14 @@ final class SectionReader {
 
     /** As {@link #required}, but never shows the value: it may be a secret that was written here by mistake. */
     <T> Optional<T> requiredSecret(String key, Function<String, T> meaning) {
+        requireKey(key);
+        return find(key).flatMap(value -> parse(fullName(key), value, meaning, false));
+    }
+
+    private void requireKey(String key) {
         if (!hasKey(key)) {
             errors.addAt(written.location(), fullName(key) + ": is required");
         }
-        return find(key).flatMap(value -> parse(fullName(key), value, meaning, false));
     }
 
     private Optional<YamlNode> find(String key) {

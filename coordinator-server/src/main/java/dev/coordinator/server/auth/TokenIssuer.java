@@ -56,7 +56,7 @@ final class TokenIssuer {
         try {
             SignedJWT parsed = SignedJWT.parse(token);
             return parsed.getJWTClaimsSet() == null ? Optional.empty() : Optional.of(parsed);
-        } catch (ParseException | IllegalArgumentException e) {
+        } catch (ParseException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -84,7 +84,7 @@ final class TokenIssuer {
                     expired
                             ? AuthenticationFailure.expired()
                             : AuthenticationFailure.badCredential("the token was rejected: " + e.getMessage()));
-        } catch (ParseException e) {
+        } catch (ParseException _) {
             throw new BadTokenException(AuthenticationFailure.badCredential("the token's claims can't be read"));
         }
     }
@@ -106,8 +106,6 @@ final class TokenIssuer {
 
     /** Thrown when a token is invalid. */
     static final class BadTokenException extends Exception {
-
-        private static final long serialVersionUID = 1;
 
         private final transient AuthenticationFailure failure;
 

@@ -149,8 +149,6 @@ public final class ConfigErrors implements YamlParser.Mistakes {
      */
     public static final class ConfigurationException extends IOException {
 
-        private static final long serialVersionUID = 1;
-
         private final transient List<ConfigError> configErrors;
 
         ConfigurationException(List<ConfigError> configErrors) {

@@ -92,7 +92,7 @@ public final class ConfigurationLoader {
         try {
             return validate(settings, errors);
         } catch (ConfigurationException e) {
-            throw new IllegalArgumentException(e.errors().get(0).what(), e);
+            throw new IllegalArgumentException(e.errors().getFirst().what(), e);
         }
     }
 

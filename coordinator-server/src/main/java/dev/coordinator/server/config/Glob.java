@@ -21,7 +21,7 @@ public record Glob(List<String> parts) {
 
     /** Returns the only name that matches; empty if the pattern has a star. */
     public Optional<String> literal() {
-        return parts.size() == 1 ? Optional.of(parts.get(0)) : Optional.empty();
+        return parts.size() == 1 ? Optional.of(parts.getFirst()) : Optional.empty();
     }
 
     public boolean matchesEverything() {
@@ -29,11 +29,11 @@ public record Glob(List<String> parts) {
     }
 
     public boolean matches(String name) {
-        String first = parts.get(0);
+        String first = parts.getFirst();
         if (parts.size() == 1) {
             return name.equals(first);
         }
-        String last = parts.get(parts.size() - 1);
+        String last = parts.getLast();
         if (name.length() < first.length() + last.length() || !name.startsWith(first) || !name.endsWith(last)) {
             return false;
         }

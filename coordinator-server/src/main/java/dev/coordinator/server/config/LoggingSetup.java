@@ -67,7 +67,7 @@ public final class LoggingSetup {
     private static void restrictPermissions(Path file) {
         try {
             Files.createFile(file, OWNER_AND_GROUP);
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return;
         }
     }

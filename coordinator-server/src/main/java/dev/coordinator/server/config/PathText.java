@@ -78,9 +78,9 @@ public final class PathText {
 
     private static Optional<String> unencodable(String text) {
         try {
-            Path unused = Path.of(text);
+            var _ = Path.of(text);
             return Optional.empty();
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             return Optional.of("the locale of this process does not support these characters; set LC_ALL=C.UTF-8");
         }
     }

@@ -41,7 +41,7 @@ public record RequiredPools(List<PoolPattern> patterns) {
 
     private static boolean isPattern(String text) {
         try {
-            PoolName unused = new PoolName(text.replace('*', 'x'));
+            var _ = new PoolName(text.replace('*', 'x'));
             return true;
         } catch (IllegalArgumentException matchesNoPool) {
             return false;

@@ -27,7 +27,7 @@ public record ScalarFormat<T>(
             String limits,
             Predicate<T> allowed,
             Function<T, String> writing) {
-        this(wanted, parse, limits, allowed, writing, text -> Optional.empty());
+        this(wanted, parse, limits, allowed, writing, _ -> Optional.empty());
     }
 
     @Override

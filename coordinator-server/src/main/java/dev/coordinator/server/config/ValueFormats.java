@@ -66,7 +66,7 @@ final class ValueFormats {
 
     static ValueFormat<HostPort> address() {
         return new ScalarFormat<>(
-                ADDRESS, HostPort::parse, "host:port", any -> true, HostPort::toString, HostPort::mistake);
+                ADDRESS, HostPort::parse, "host:port", _ -> true, HostPort::toString, HostPort::mistake);
     }
 
     /** Address, or {@code off}. */
@@ -75,7 +75,7 @@ final class ValueFormats {
                 ADDRESS + ", or off",
                 ValueFormats::addressOrOff,
                 "host:port or off",
-                any -> true,
+                _ -> true,
                 address -> address.map(HostPort::toString).orElse("off"),
                 HostPort::mistake);
     }
@@ -96,7 +96,7 @@ final class ValueFormats {
                 "host names without ports, separated by commas, or none",
                 HostNameList::parse,
                 "names or none",
-                any -> true,
+                _ -> true,
                 HostNameList::write));
     }
 
@@ -106,7 +106,7 @@ final class ValueFormats {
                         + " pool names, which may contain *, separated by commas, or none",
                 RequiredPools::parse,
                 "up to " + RequiredPools.MAX_PATTERNS + " names or none",
-                any -> true,
+                _ -> true,
                 RequiredPools::text));
     }
 
@@ -132,7 +132,7 @@ final class ValueFormats {
     }
 
     static ValueFormat<SiteName> site() {
-        return new ScalarFormat<>(SiteName.RULE, SiteName::parse, SiteName.RULE, any -> true, SiteName::value);
+        return new ScalarFormat<>(SiteName.RULE, SiteName::parse, SiteName.RULE, _ -> true, SiteName::value);
     }
 
     /** Short text for people. */
@@ -160,13 +160,13 @@ final class ValueFormats {
                 "three octal digits such as 660",
                 FileMode::parse,
                 "three octal digits",
-                any -> true,
+                _ -> true,
                 FileMode::write,
                 FileMode::mistake);
     }
 
     private static ValueFormat<Path> path(String kind) {
-        return new ScalarFormat<>(kind, PathText::parse, kind, any -> true, Path::toString, PathText::mistake);
+        return new ScalarFormat<>(kind, PathText::parse, kind, _ -> true, Path::toString, PathText::mistake);
     }
 
     private static <T extends Comparable<T>> ValueFormat<T> range(
@@ -177,7 +177,7 @@ final class ValueFormats {
     }
 
     private static <T> ValueFormat<T> keywords(String choices, Function<String, Optional<T>> parse) {
-        return new ScalarFormat<>(choices, parse, choices, any -> true, ValueFormats::keyword);
+        return new ScalarFormat<>(choices, parse, choices, _ -> true, ValueFormats::keyword);
     }
 
     private static String keyword(Object value) {
@@ -187,7 +187,7 @@ final class ValueFormats {
     private static Optional<Integer> wholeNumber(String text) {
         try {
             return DIGITS.matcher(text).matches() ? Optional.of(Integer.parseInt(text)) : Optional.empty();
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }

@@ -194,7 +194,7 @@ final class WebhookListFormat implements ValueFormat<List<WebhookSettings>> {
         private static Optional<URI> parsed(String text) {
             try {
                 return text.length() > MAX_CHARACTERS ? Optional.empty() : Optional.of(new URI(text));
-            } catch (URISyntaxException e) {
+            } catch (URISyntaxException _) {
                 return Optional.empty();
             }
         }

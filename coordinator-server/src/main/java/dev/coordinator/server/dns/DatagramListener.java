@@ -21,7 +21,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -45,7 +45,7 @@ final class DatagramListener extends SimpleChannelInboundHandler<DatagramPacket>
     private final Runnable onError;
 
     /** The least recently used first. Only the event loop uses it. */
-    private final Map<InetAddress, ChannelFuture> sockets = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<InetAddress, ChannelFuture> sockets = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
      * @param loops with one thread
@@ -71,7 +71,7 @@ final class DatagramListener extends SimpleChannelInboundHandler<DatagramPacket>
             all.option(EpollChannelOption.IP_RECVORIGDSTADDR, true);
         }
         ChannelFuture bound = all.bind(listen);
-        var unused = loops.group().scheduleWithFixedDelay(this::scanInterfaces, 0, SCAN_SECONDS, TimeUnit.SECONDS);
+        var _ = loops.group().scheduleWithFixedDelay(this::scanInterfaces, 0, SCAN_SECONDS, TimeUnit.SECONDS);
         return bound;
     }
 
@@ -97,9 +97,9 @@ final class DatagramListener extends SimpleChannelInboundHandler<DatagramPacket>
                     .filter(address -> !address.isLinkLocalAddress())
                     .limit(MAX_SOCKETS / 2)
                     .forEach(address -> {
-                        ChannelFuture unused = socketOf(address);
+                        var _ = socketOf(address);
                     });
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             // The machine has no interface yet. The next scan looks again.
         }
     }
@@ -111,9 +111,7 @@ final class DatagramListener extends SimpleChannelInboundHandler<DatagramPacket>
             sockets.put(address, socket);
         }
         if (sockets.size() > MAX_SOCKETS) {
-            var oldest = sockets.values().iterator();
-            ChannelFuture unused = oldest.next().channel().close();
-            oldest.remove();
+            var _ = sockets.pollFirstEntry().getValue().channel().close();
         }
         return socket;
     }
@@ -127,7 +125,7 @@ final class DatagramListener extends SimpleChannelInboundHandler<DatagramPacket>
                 && local.getAddress().isAnyLocalAddress();
         ChannelFuture source = needsSocket ? socketOf(asked) : ctx.newSucceededFuture();
         server.accept(query, response -> {
-            var unused = source.addListener(
+            var _ = source.addListener(
                     bound -> send(bound.isSuccess() ? source.channel() : ctx.channel(), response, client));
         });
     }
@@ -135,7 +133,7 @@ final class DatagramListener extends SimpleChannelInboundHandler<DatagramPacket>
     /** A response that doesn't fit into the send buffer is lost, like any datagram. */
     private static void send(Channel channel, ByteBuf response, InetSocketAddress client) {
         if (channel.isWritable()) {
-            ChannelFuture unused = channel.writeAndFlush(new DatagramPacket(response, client));
+            var _ = channel.writeAndFlush(new DatagramPacket(response, client));
         }
     }
 

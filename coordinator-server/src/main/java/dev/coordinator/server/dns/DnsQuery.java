@@ -107,7 +107,7 @@ record DnsQuery(
             int questions = in.skipBytes(2 * Short.BYTES).readUnsignedShort();
             int records = in.readUnsignedShort() + in.readUnsignedShort() + in.readUnsignedShort();
             for (int i = 0; i < questions; i++) {
-                DnsQuestion unused = DnsRecordDecoder.DEFAULT.decodeQuestion(in);
+                var _ = DnsRecordDecoder.DEFAULT.decodeQuestion(in);
             }
             return readEdns(in, records);
         } catch (Exception malformed) {
@@ -208,7 +208,7 @@ record DnsQuery(
 
     private int maxDatagramBytes() {
         int wanted = edns.map(Edns::maxBytes).orElse(MIN_DATAGRAM_BYTES);
-        return Math.max(MIN_DATAGRAM_BYTES, Math.min(wanted, MAX_DATAGRAM_BYTES));
+        return Math.clamp(wanted, MIN_DATAGRAM_BYTES, MAX_DATAGRAM_BYTES);
     }
 
     /** Many clients use the first record, so each query gets another one. Ids are random. */

@@ -187,7 +187,7 @@ public final class DnsServer implements AutoCloseable {
             pending.decrementAndGet();
             reply.accept(DnsAnswer.without(Result.FAILED));
         } else {
-            var unused = answer(question.get()).thenAccept(answer -> {
+            var _ = answer(question.get()).thenAccept(answer -> {
                 pending.decrementAndGet();
                 reply.accept(answer);
             });
@@ -206,7 +206,7 @@ public final class DnsServer implements AutoCloseable {
                         found -> found.ifPresent(
                                 known -> answer.complete(answer(question, known.result(), known.ageMillis())))));
         read(question, time.nanoTime() + ELECTION_NANOS, answer);
-        return answer.whenComplete((any, failure) -> patience.cancel(false));
+        return answer.whenComplete((_, _) -> patience.cancel(false));
     }
 
     private DnsAnswer answer(PoolQuestion question, Optional<List<MatchingInstance>> found, long ageMillis) {
@@ -258,7 +258,7 @@ public final class DnsServer implements AutoCloseable {
                         && !reply.isDone()
                         && time.nanoTime() - retryUntilNanos < 0
                         && !loops.group().isShuttingDown()) {
-                    var unused = time.schedule(
+                    var _ = time.schedule(
                             RETRY_DELAY, () -> loops.group().execute(() -> read(question, retryUntilNanos, reply)));
                 } else {
                     reply.complete(DnsAnswer.without(Result.FAILED));
@@ -274,14 +274,14 @@ public final class DnsServer implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext ctx, ByteBuf message) {
             serve(message, RemoteAddress.of(ctx.channel().remoteAddress()), false, response -> {
                 // A client that doesn't read its responses would fill the memory.
-                ChannelFuture unused = ctx.channel().isWritable() ? ctx.writeAndFlush(response) : ctx.close();
+                var _ = ctx.channel().isWritable() ? ctx.writeAndFlush(response) : ctx.close();
             });
         }
 
         /** Also called when the connection is idle, or a message is too long. */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ChannelFuture unused = ctx.close();
+            var _ = ctx.close();
         }
     }
 

@@ -80,7 +80,7 @@ record PoolQuestion(PoolName pool, boolean isPrimary, boolean isService, DnsReco
 
     private static int ttlSeconds(MatchingInstance found, long ageMillis) {
         long seconds = (found.certainMillis() - ageMillis - TRAVEL_MILLIS) / 1_000;
-        return (int) Math.max(0, Math.min(seconds, found.maxTtlSeconds()));
+        return Math.clamp(seconds, 0, found.maxTtlSeconds());
     }
 
     /** A name with a CNAME has no other records (RFC 1034), so the SRV record is then only at the name of a service. */

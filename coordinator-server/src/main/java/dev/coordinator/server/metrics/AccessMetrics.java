@@ -50,11 +50,11 @@ public final class AccessMetrics implements AccessMeter {
         metrics.optionalGauge(
                 "coordinator_issuers_failing",
                 "Token issuers whose keys can't be fetched; the previous keys stay in use.",
-                () -> accessFileInForce.map(known -> failingKeySets));
+                () -> accessFileInForce.map(_ -> failingKeySets));
         metrics.optionalGauge(
                 "coordinator_issuer_keys_left_out",
                 "Keys of token issuers that the node can't use; their tokens are rejected.",
-                () -> accessFileInForce.map(known -> leftOutKeys));
+                () -> accessFileInForce.map(_ -> leftOutKeys));
     }
 
     @Override

@@ -1,22 +1,24 @@
 package dev.coordinator.server.metrics;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
 import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.lease.Role;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.snapshots.Unit;
-import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 
 /** Metrics of the check-ins that this node received from instances, whichever node led. */
 public final class CheckInMetrics {
 
-    private final Map<Role, CounterDataPoint> answered = new EnumMap<>(Role.class);
-    private final Map<Unanswered, CounterDataPoint> unanswered = new EnumMap<>(Unanswered.class);
-    private final Map<CheckpointResult.WriteOutcome, CounterDataPoint> writes =
-            new EnumMap<>(CheckpointResult.WriteOutcome.class);
+    private final Map<Role, CounterDataPoint> answered;
+    private final Map<Unanswered, CounterDataPoint> unanswered;
+    private final Map<CheckpointResult.WriteOutcome, CounterDataPoint> writes;
     private final DistributionDataPoint duration;
 
     CheckInMetrics(MetricFactory metrics) {
@@ -24,19 +26,13 @@ public final class CheckInMetrics {
                 "coordinator_check_ins_total",
                 "Check-ins received from instances, by the role in the response or the reason for the failure.",
                 "outcome");
-        for (Role role : Role.values()) {
-            answered.put(role, outcomes.labelValues(label(role)));
-        }
-        for (Unanswered reason : Unanswered.values()) {
-            unanswered.put(reason, outcomes.labelValues(label(reason)));
-        }
+        answered = series(outcomes, Role.class);
+        unanswered = series(outcomes, Unanswered.class);
         Counter writeOutcomes = metrics.counter(
                 "coordinator_checkpoint_writes_total",
                 "Writes of checkpoints received from instances, by outcome. All but confirmed were rejected.",
                 "outcome");
-        for (CheckpointResult.WriteOutcome outcome : CheckpointResult.WriteOutcome.values()) {
-            writes.put(outcome, writeOutcomes.labelValues(label(outcome)));
-        }
+        writes = series(writeOutcomes, CheckpointResult.WriteOutcome.class);
         duration = metrics.histogram(
                         "coordinator_check_in_duration_seconds",
                         "Time from the receipt of a check-in to its result. Excludes on-time renewals, which wait to share a commit.",
@@ -61,7 +57,7 @@ public final class CheckInMetrics {
 
     /** Counts a successful check-in, without its duration. */
     public void recordAnswered(Role role) {
-        point(answered, role).inc();
+        requireNonNull(answered.get(role)).inc();
     }
 
     /** Counts a successful check-in and records the time since its receipt. */
@@ -72,20 +68,16 @@ public final class CheckInMetrics {
 
     /** Counts the write of checkpoints in a check-in. */
     public void recordCheckpointWrite(CheckpointResult.WriteOutcome outcome) {
-        point(writes, outcome).inc();
+        requireNonNull(writes.get(outcome)).inc();
     }
 
     /** Counts a failed check-in. */
     public void recordUnanswered(Unanswered reason) {
-        point(unanswered, reason).inc();
+        requireNonNull(unanswered.get(reason)).inc();
     }
 
-    private static <K> CounterDataPoint point(Map<K, CounterDataPoint> points, K key) {
-        CounterDataPoint point = points.get(key);
-        if (point == null) {
-            throw new IllegalStateException("not counted: " + key);
-        }
-        return point;
+    private static <E extends Enum<E>> Map<E, CounterDataPoint> series(Counter counter, Class<E> outcomes) {
+        return Maps.immutableEnumMap(Maps.toMap(EnumSet.allOf(outcomes), each -> counter.labelValues(label(each))));
     }
 
     static String label(Enum<?> constant) {

@@ -1,7 +1,6 @@
 package dev.coordinator.server.outbound;
 
 import com.google.common.base.Throwables;
-import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -42,11 +41,11 @@ public final class OutboundFailures {
 
     /** The innermost known cause is the most specific. */
     private static String tls(Throwable failure) {
-        List<Throwable> innermostFirst = Lists.reverse(Throwables.getCausalChain(failure));
+        List<Throwable> innermostFirst = Throwables.getCausalChain(failure).reversed();
         return innermostFirst.stream()
                 .flatMap(cause -> knownTlsCause(cause).stream())
                 .findFirst()
-                .orElseGet(() -> String.valueOf(innermostFirst.get(0).getMessage()));
+                .orElseGet(() -> String.valueOf(innermostFirst.getFirst().getMessage()));
     }
 
     private static Optional<String> knownTlsCause(Throwable cause) {

@@ -91,13 +91,10 @@ public final class ClusterProbe {
         if (!acceptsConnections(address)) {
             return Optional.empty();
         }
-        PeerClient client = newClient();
-        try {
+        try (PeerClient client = newClient()) {
             return send(client, address, NodeInfoProtocol.request(settings.clusterId(), new byte[0]))
                     .flatMap(NodeInfoProtocol::parse)
                     .map(NodeInfo::node);
-        } finally {
-            client.shutdown();
         }
     }
 
@@ -111,8 +108,7 @@ public final class ClusterProbe {
         }
         PeerRpcRequest request = NodeInfoProtocol.request(settings.clusterId(), new byte[0]);
         List<NodeId> tooOld = new ArrayList<>();
-        PeerClient client = newClient();
-        try {
+        try (PeerClient client = newClient()) {
             for (HostPort address : listeners(settings).values()) {
                 sendOnce(client, PeerAddressResolver.endpoint(address), request)
                         .flatMap(response -> NodeInfoProtocol.parse(response.body()))
@@ -120,8 +116,6 @@ public final class ClusterProbe {
                         .ifPresent(info -> tooOld.add(info.node()));
             }
             return List.copyOf(tooOld);
-        } finally {
-            client.shutdown();
         }
     }
 
@@ -130,11 +124,8 @@ public final class ClusterProbe {
         if (!acceptsConnections(address)) {
             return false;
         }
-        PeerClient client = newClient();
-        try {
+        try (PeerClient client = newClient()) {
             return !isOfAnotherCluster(client, address);
-        } finally {
-            client.shutdown();
         }
     }
 
@@ -145,8 +136,7 @@ public final class ClusterProbe {
      */
     public SortedMap<NodeId, Optional<String>> findClusterIds(List<String> candidates) throws InterruptedException {
         SortedMap<NodeId, Optional<String>> found = new TreeMap<>();
-        PeerClient client = newClient();
-        try {
+        try (PeerClient client = newClient()) {
             for (Map.Entry<NodeId, HostPort> other : listeners(settings).entrySet()) {
                 for (String candidate : candidates) {
                     Optional<PeerRpcResponse> answer = sendOnce(
@@ -164,8 +154,6 @@ public final class ClusterProbe {
                 }
             }
             return found;
-        } finally {
-            client.shutdown();
         }
     }
 
@@ -191,8 +179,7 @@ public final class ClusterProbe {
      */
     private Optional<String> findReasonNotToBootstrap(boolean ignoreOtherPrograms, int minResponses, Runnable onRunning)
             throws InterruptedException {
-        PeerClient client = newClient();
-        try {
+        try (PeerClient client = newClient()) {
             List<NodeId> answered = new ArrayList<>();
             boolean isRunning = false;
             for (Map.Entry<NodeId, HostPort> other : listeners(settings).entrySet()) {
@@ -234,8 +221,6 @@ public final class ClusterProbe {
                         + answered + " did");
             }
             return Optional.empty();
-        } finally {
-            client.shutdown();
         }
     }
 
@@ -407,7 +392,7 @@ public final class ClusterProbe {
                     peer,
                     request,
                     null,
-                    (response, failure) -> answer.complete(
+                    (response, _) -> answer.complete(
                             response instanceof PeerRpcResponse given ? Optional.of(given) : Optional.empty()),
                     REQUEST_MILLIS);
             return time.get(answer, Duration.ofMillis(2 * REQUEST_MILLIS));

@@ -92,7 +92,7 @@ final class FastFailureDetector {
         Duration timeout = electionTimeout.forLinks().dividedBy(TIMEOUT_DIVISOR);
         leaderTimeouts.set(timeout.multipliedBy(1 + survivorsBefore(lostLeader)), timeout);
         LOG.info("event=leader-connection-closed leader={}", lostLeader.getEndpoint());
-        var unused = time.schedule(electionTimeout.forLinks(), () -> executor.execute(this::restoreTimeouts));
+        var _ = time.schedule(electionTimeout.forLinks(), () -> executor.execute(this::restoreTimeouts));
     }
 
     /** Called when the election timeout has changed. */

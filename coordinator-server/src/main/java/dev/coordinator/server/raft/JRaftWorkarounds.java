@@ -162,7 +162,7 @@ final class JRaftWorkarounds {
             return CompletableFuture.completedFuture(mayStand);
         }
         CompletableFuture<Boolean> delayed = new CompletableFuture<>();
-        var unused = time.schedule(delay, () -> delayed.complete(mayStand));
+        var _ = time.schedule(delay, () -> delayed.complete(mayStand));
         return delayed;
     }
 

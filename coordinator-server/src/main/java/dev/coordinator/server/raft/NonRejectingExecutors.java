@@ -1,6 +1,5 @@
 package dev.coordinator.server.raft;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -51,9 +50,6 @@ final class NonRejectingExecutors {
     }
 
     static ThreadFactory threadFactory(String name) {
-        return new ThreadFactoryBuilder()
-                .setDaemon(true)
-                .setNameFormat(name + "-%d")
-                .build();
+        return Thread.ofPlatform().daemon().name(name + "-", 0).factory();
     }
 }

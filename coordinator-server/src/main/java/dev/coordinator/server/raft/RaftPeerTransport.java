@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.common.annotations.VisibleForTesting;
+import com.google.common.collect.Comparators;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.membership.NodeInfo;
@@ -101,7 +102,7 @@ final class RaftPeerTransport implements PeerTransport {
                 .map(peer -> askForReplacement(peer, timeout))
                 .toArray(CompletableFuture[]::new));
         Future<?> timer = time.schedule(timeout, () -> all.complete(null));
-        return all.whenComplete((done, failure) -> timer.cancel(false));
+        return all.whenComplete((_, _) -> timer.cancel(false));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The callback reports the result.
@@ -110,8 +111,7 @@ final class RaftPeerTransport implements PeerTransport {
         PeerRpcRequest request = NodeInfoProtocol.request(clusterId, new byte[0]);
         client.connect(peer)
                 .whenCompleteAsync(
-                        (done, failure) ->
-                                transmit(peer, request, timeout, new NodeInfoCallback(info -> ended.complete(null))),
+                        (_, _) -> transmit(peer, request, timeout, new NodeInfoCallback(info -> ended.complete(null))),
                         executor);
         return ended;
     }
@@ -212,12 +212,11 @@ final class RaftPeerTransport implements PeerTransport {
     /** Connecting may use at most half of the timeout; the rest is for the response. */
     @SuppressWarnings("FutureReturnValueIgnored") // The reply reports the result.
     private void connectThenTransmit(Endpoint to, PeerRpcRequest message, Duration timeout, PeerCallback reply) {
-        Duration half = timeout.dividedBy(2);
-        Duration connectTimeout = half.compareTo(MAX_CONNECT) < 0 ? half : MAX_CONNECT;
+        Duration connectTimeout = Comparators.min(timeout.dividedBy(2), MAX_CONNECT);
         CompletableFuture<Void> attempt = client.connect(to).copy();
         Future<?> timer = time.schedule(connectTimeout, () -> attempt.complete(null));
         attempt.whenCompleteAsync(
-                (done, failure) -> {
+                (_, _) -> {
                     timer.cancel(false);
                     transmit(to, message, timeout.minus(connectTimeout), reply);
                 },
@@ -253,7 +252,7 @@ final class RaftPeerTransport implements PeerTransport {
      * connection, and only with a response.
      */
     void pollNodeInfo(HostPort raft, Duration timeout, Consumer<NodeInfo> callback) {
-        InvokeCallback reply = (response, failure) -> {
+        InvokeCallback reply = (response, _) -> {
             if (response instanceof PeerRpcResponse received) {
                 NodeInfoProtocol.parse(received.body()).ifPresent(callback);
             }

@@ -60,7 +60,7 @@ final class RivalCandidates {
         }
         ready.forEach(each -> each.mayCount().complete(true));
         if (!mayCount.isDone()) {
-            var unused = time.schedule(electionTimeout, () -> mayCount.complete(false));
+            var _ = time.schedule(electionTimeout, () -> mayCount.complete(false));
         }
         return mayCount;
     }

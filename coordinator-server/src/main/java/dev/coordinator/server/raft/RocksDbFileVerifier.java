@@ -56,8 +56,6 @@ final class RocksDbFileVerifier {
     /** Thrown if a file is readable but its content is invalid. */
     static final class DamagedFileException extends IOException {
 
-        private static final long serialVersionUID = 1;
-
         DamagedFileException(Path file, long at) {
             super(file + " is damaged at byte " + at);
         }

@@ -169,7 +169,7 @@ final class SlowVotes implements PeerClient.Interceptor {
                 callback.complete(response, null);
                 return;
             }
-            var unused = mayCount.thenAcceptAsync(
+            var _ = mayCount.thenAcceptAsync(
                     counts -> callback.complete(
                             counts ? response : null,
                             counts ? null : new RemotingException("another node may be a candidate already")),

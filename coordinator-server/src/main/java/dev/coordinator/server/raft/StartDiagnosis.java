@@ -94,7 +94,7 @@ final class StartDiagnosis implements FailStop, AutoCloseable {
                             + " Start the node again, and keep the directory. Only if it fails here again, and"
                             + " the disk is healthy, the data is damaged: " + DataDirectory.replacementAdvice());
         }
-        Throwable reason = damage.orElse(chain.get(chain.size() - 1));
+        Throwable reason = damage.orElse(chain.getLast());
         return RaftStartException.ofDamage("the log in " + log + " or its snapshot " + damage(chain) + ": "
                 + message(reason) + "; " + DataDirectory.replacementAdvice());
     }

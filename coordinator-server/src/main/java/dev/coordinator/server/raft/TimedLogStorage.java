@@ -58,7 +58,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
 
         /** Whether a write of these entries leaves this one as it is. */
         boolean precedes(List<LogEntry> entries) {
-            return entries.isEmpty() || index < entries.get(0).getId().getIndex();
+            return entries.isEmpty() || index < entries.getFirst().getId().getIndex();
         }
     }
 
@@ -97,7 +97,8 @@ final class TimedLogStorage extends RocksDBLogStorage {
 
     @Override
     public int appendEntries(List<LogEntry> entries) {
-        Optional<String> contradiction = entries.isEmpty() ? Optional.empty() : findOverwrittenEntry(entries.get(0));
+        Optional<String> contradiction =
+                entries.isEmpty() ? Optional.empty() : findOverwrittenEntry(entries.getFirst());
         if (contradiction.isPresent()) {
             fatalErrorLatch.raise(contradiction.get(), new IllegalStateException("JRaft overwrites an applied entry"));
             return 0;
@@ -113,7 +114,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
             int appended = super.appendEntries(entries);
 
             if (appended > 0) {
-                durableIndex = entries.get(0).getId().getIndex() - 1;
+                durableIndex = entries.getFirst().getId().getIndex() - 1;
                 LogEntry latest = entries.get(appended - 1);
                 lastEntry = Optional.of(new LastEntry(latest.getId().getIndex(), latest));
             }

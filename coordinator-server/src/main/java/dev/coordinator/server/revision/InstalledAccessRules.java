@@ -149,7 +149,7 @@ public record InstalledAccessRules(
 
     private boolean cannotTell(RevisionHistory history) {
         return history.entries().isEmpty()
-                || (id.isEmpty() && revision < history.entries().get(0).number());
+                || (id.isEmpty() && revision < history.entries().getFirst().number());
     }
 
     private boolean hasRules(String other) {

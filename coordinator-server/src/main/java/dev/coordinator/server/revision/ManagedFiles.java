@@ -55,7 +55,7 @@ public record ManagedFiles(Path access, TlsFiles tls, Path dataDirectory) {
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS);
         try {
-            var unused = channel.lock();
+            var _ = channel.lock();
             return channel;
         } catch (IOException | RuntimeException failed) {
             channel.close();

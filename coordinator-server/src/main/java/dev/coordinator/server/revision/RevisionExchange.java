@@ -175,7 +175,7 @@ public final class RevisionExchange {
             if (node.equals(self)) {
                 continue;
             }
-            OtherNode other = others.computeIfAbsent(node, id -> new OtherNode());
+            OtherNode other = others.computeIfAbsent(node, _ -> new OtherNode());
             if (hasChanged) {
                 other.hasNews = true;
             }
@@ -196,7 +196,7 @@ public final class RevisionExchange {
         }
         onFilesThread(this::tick);
         try {
-            boolean unused = time.await(MAX_CATCH_UP, firstRound::await);
+            var _ = time.await(MAX_CATCH_UP, firstRound::await);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }

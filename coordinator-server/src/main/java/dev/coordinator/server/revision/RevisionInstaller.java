@@ -16,7 +16,6 @@ import dev.coordinator.server.tls.ProposedCertificate;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
 import dev.coordinator.text.internal.PemFile;
 import dev.coordinator.time.Time;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -112,12 +111,11 @@ public final class RevisionInstaller {
     }
 
     /** Writes the files of a revision that a crash or a full disk has interrupted. Call it before they are first read. */
-    @SuppressWarnings("try") // The lock is only held.
     public void finishInterrupted() {
         if (managed.filter(ManagedFiles::hasPending).isEmpty()) {
             return;
         }
-        try (Closeable unused = managed.get().lock()) {
+        try (var _ = managed.get().lock()) {
             managed.get().finish();
             isFailureLogged = false;
             writes++;
@@ -190,14 +188,13 @@ public final class RevisionInstaller {
                 : Optional.empty();
     }
 
-    @SuppressWarnings("try") // The lock is only held.
     private RevisionOutcome install(ByteString signed, Optional<OperatorPush> push, boolean wasMissed)
             throws RevisionRefusedException, IOException {
         ManagedFiles files = managed.orElseThrow(() -> ofNode(NOT_INSTALLED));
         if (files.rules().revision() == 0) {
             throw ofNode(NOT_INSTALLED);
         }
-        try (Closeable unused = files.lock()) {
+        try (var _ = files.lock()) {
             files.finish();
             PendingFiles now = files.read();
             InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
@@ -348,7 +345,7 @@ public final class RevisionInstaller {
         boolean changesCertificate = !chain.equals(certificates(now.getCertificate()));
         if (changesCertificate) {
             changes.add("new certificate until "
-                    + chain.get(0)
+                    + chain.getFirst()
                             .getNotAfter()
                             .toInstant()
                             .atOffset(ZoneOffset.UTC)

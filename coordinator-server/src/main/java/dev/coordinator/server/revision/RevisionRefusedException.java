@@ -3,8 +3,6 @@ package dev.coordinator.server.revision;
 /** Thrown if a node doesn't install a revision. Nothing has changed. The message is for the operator. */
 public final class RevisionRefusedException extends Exception {
 
-    private static final long serialVersionUID = 1;
-
     private final boolean isAboutTheNode;
 
     private RevisionRefusedException(String message, boolean isAboutTheNode) {

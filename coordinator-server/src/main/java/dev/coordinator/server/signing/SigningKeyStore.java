@@ -115,7 +115,7 @@ public final class SigningKeyStore {
         next.add(SigningKey.generate(ring.generation()));
         file.write(next);
         keys = List.copyOf(next);
-        LOG.info("event=signing-key-made key={} generation={}", next.get(next.size() - 1), ring.generation());
+        LOG.info("event=signing-key-made key={} generation={}", next.getLast(), ring.generation());
     }
 
     private void logWriteFailure(String why) {
@@ -126,7 +126,7 @@ public final class SigningKeyStore {
     }
 
     private Optional<SigningKey> newestKey() {
-        return keys.isEmpty() ? Optional.empty() : Optional.of(keys.get(keys.size() - 1));
+        return keys.isEmpty() ? Optional.empty() : Optional.of(keys.getLast());
     }
 
     /**
@@ -179,7 +179,9 @@ public final class SigningKeyStore {
                 return List.of();
             }
             int last = lines.size() - 1;
-            if (last < 1 || !lines.get(0).equals(HEAD) || !lines.get(last).equals(checksum(lines.subList(0, last)))) {
+            if (last < 1
+                    || !lines.getFirst().equals(HEAD)
+                    || !lines.get(last).equals(checksum(lines.subList(0, last)))) {
                 throw new IOException(file + " is damaged");
             }
             try {
@@ -271,7 +273,7 @@ public final class SigningKeyStore {
                         Long.parseLong(words[0]),
                         new VerificationKey(words[1], words[2]),
                         KeyFactory.getInstance("EC").generatePrivate(secret));
-            } catch (GeneralSecurityException | IllegalArgumentException e) {
+            } catch (GeneralSecurityException | IllegalArgumentException _) {
                 throw new IllegalArgumentException("not a valid key");
             }
         }

@@ -1,6 +1,5 @@
 package dev.coordinator.server.signing;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.PoolName;
@@ -39,10 +38,7 @@ public final class TokenSigner implements AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING),
-            new ThreadFactoryBuilder()
-                    .setDaemon(true)
-                    .setNameFormat("coordinator-signing")
-                    .build());
+            Thread.ofPlatform().daemon().name("coordinator-signing").factory());
 
     /** @param cluster id of the cluster, which is the issuer of the tokens */
     public TokenSigner(String cluster, SigningKeyStore keys, SigningListener meter) {

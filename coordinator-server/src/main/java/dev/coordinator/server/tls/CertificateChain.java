@@ -57,7 +57,7 @@ record CertificateChain(
                 valid, alternatives(valid, all, now), List.copyOf(path.subList(length, path.size())));
         requireNoStranger(file, path, chain.alternatives, all, now);
         if (!chain.leftOut.isEmpty() && !chain.endsAtASpare(authorities, now)) {
-            requireValid(file, chain.leftOut.get(0), now);
+            requireValid(file, chain.leftOut.getFirst(), now);
         }
         return chain;
     }
@@ -79,7 +79,7 @@ record CertificateChain(
             return true;
         }
         return certificates.size() > 1
-                && hasExpired(leftOut.get(0), now)
+                && hasExpired(leftOut.getFirst(), now)
                 && anchor(leftOut, valid).isEmpty();
     }
 
@@ -108,7 +108,7 @@ record CertificateChain(
      * @param presented the peer's own certificate first
      */
     static Instant end(List<X509Certificate> presented, List<X509Certificate> authorities) {
-        X509Certificate own = presented.get(0);
+        X509Certificate own = presented.getFirst();
         Instant earliest = presented.stream()
                 .map(CertificateChain::end)
                 .min(Instant::compareTo)
@@ -148,7 +148,7 @@ record CertificateChain(
             List<X509Certificate> all,
             Instant now)
             throws ConfigurationException {
-        X509Certificate last = path.get(path.size() - 1);
+        X509Certificate last = path.getLast();
         Set<X500Principal> subjects = Stream.concat(path.stream(), alternatives.stream())
                 .map(X509Certificate::getSubjectX500Principal)
                 .collect(Collectors.toSet());
@@ -177,7 +177,7 @@ record CertificateChain(
      */
     private static Optional<X509Certificate> nextIssuer(
             List<X509Certificate> path, List<X509Certificate> all, Instant now) {
-        X509Certificate issued = path.get(path.size() - 1);
+        X509Certificate issued = path.getLast();
         if (isSelfSigned(issued)) {
             return Optional.empty();
         }
@@ -192,7 +192,7 @@ record CertificateChain(
                 .sorted(Comparator.comparing(CertificateChain::isSelfSigned))
                 .toList();
         return valid.stream()
-                .filter(each -> isCopy(each, valid.get(0)))
+                .filter(each -> isCopy(each, valid.getFirst()))
                 .max(Comparator.comparing(X509Certificate::getNotAfter))
                 .or(() -> Stream.concat(signers.stream(), named.stream()).findFirst());
     }
@@ -239,7 +239,7 @@ record CertificateChain(
         try {
             issued.verify(issuer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

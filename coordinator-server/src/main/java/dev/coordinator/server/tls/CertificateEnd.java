@@ -1,5 +1,6 @@
 package dev.coordinator.server.tls;
 
+import com.google.common.collect.Comparators;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +44,6 @@ public record CertificateEnd(CertificateUse use, String subject, Instant notBefo
     /** From when it needs attention: 30 days before its end, but not before the last quarter of its lifetime. */
     public Instant warnFrom() {
         Duration share = Duration.between(notBefore, notAfter).dividedBy(LIFETIME_PER_WARNING);
-        return notAfter.minus(share.compareTo(MAX_WARNING) < 0 ? share : MAX_WARNING);
+        return notAfter.minus(Comparators.min(share, MAX_WARNING));
     }
 }

@@ -292,7 +292,7 @@ public final class ListenerTls {
     }
 
     private synchronized SslContext context(ContextKey kind) {
-        return contexts.computeIfAbsent(kind, absent -> new ReloadingSslContext(buildFromFilesInUse(kind)));
+        return contexts.computeIfAbsent(kind, _ -> new ReloadingSslContext(buildFromFilesInUse(kind)));
     }
 
     private SslContext buildFromFilesInUse(ContextKey kind) {

@@ -63,7 +63,7 @@ record TlsMaterial(
         CertificateChain chain = CertificateChain.build(file, own.certificate(), certificates, authorities, now);
         requireUsable(sources, own.certificate());
         if (!authorities.isEmpty() && authorities.stream().allMatch(each -> CertificateChain.hasExpired(each, now))) {
-            CertificateChain.requireValid(sources.authorities().orElseThrow(), authorities.get(0), now);
+            CertificateChain.requireValid(sources.authorities().orElseThrow(), authorities.getFirst(), now);
         }
         return of(chain, own.key(), authorities);
     }
@@ -71,7 +71,7 @@ record TlsMaterial(
     private static TlsMaterial of(CertificateChain chain, PrivateKey key, List<X509Certificate> authorities) {
         Optional<X509Certificate> anchor = CertificateChain.anchor(chain.sent(), authorities);
         List<CertificateEnd> needed = new ArrayList<>();
-        needed.add(CertificateEnd.of(CertificateUse.OWN, chain.certificates().get(0)));
+        needed.add(CertificateEnd.of(CertificateUse.OWN, chain.certificates().getFirst()));
         chain.intermediates(authorities)
                 .forEach(each -> needed.add(CertificateEnd.of(CertificateUse.INTERMEDIATE, each)));
         List<CertificateEnd> others = new ArrayList<>();
@@ -122,7 +122,7 @@ record TlsMaterial(
                 .filter(each -> !CertificateChain.hasExpired(each, now))
                 .toList();
         if (CertificateChain.anchor(chain, valid).isEmpty() && !valid.contains(certificate())) {
-            X509Certificate last = chain.get(chain.size() - 1);
+            X509Certificate last = chain.getLast();
             return Optional.of("no valid certificate there has the name and key of "
                     + last.getIssuerX500Principal().getName()
                     + ", the issuer of " + subject(last) + ". Use the files of one authority, and append any"
@@ -166,7 +166,7 @@ record TlsMaterial(
     }
 
     X509Certificate certificate() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     private static void requireUsable(TlsFiles sources, X509Certificate own) throws ConfigurationException {

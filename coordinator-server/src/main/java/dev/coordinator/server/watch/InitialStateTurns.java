@@ -2,6 +2,7 @@ package dev.coordinator.server.watch;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
@@ -20,8 +21,8 @@ final class InitialStateTurns {
     static final int MAX_READS = 4;
 
     private final Executor thread;
-    private final Set<Subscription> small = new LinkedHashSet<>();
-    private final Set<Subscription> large = new LinkedHashSet<>();
+    private final SequencedSet<Subscription> small = new LinkedHashSet<>();
+    private final SequencedSet<Subscription> large = new LinkedHashSet<>();
     private final Set<Subscription> reading = new HashSet<>();
     private boolean isScheduled;
     private boolean wasSmall;
@@ -61,8 +62,8 @@ final class InitialStateTurns {
     /** Only turns begin reads, so the one that was scheduled is still possible. */
     private void giveTurn() {
         wasSmall = !small.isEmpty() && !(wasSmall && hasLargeTurn());
-        Set<Subscription> queue = wasSmall ? small : large;
-        Subscription first = queue.iterator().next();
+        SequencedSet<Subscription> queue = wasSmall ? small : large;
+        Subscription first = queue.getFirst();
         boolean needsMore = false;
         try {
             needsMore = first.takeTurn();

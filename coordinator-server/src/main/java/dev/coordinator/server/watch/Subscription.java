@@ -283,7 +283,7 @@ final class Subscription {
             unsent.addAll(pools);
             complete = pools.size() < PAGE;
             if (!pools.isEmpty()) {
-                lastRead = Optional.of(pools.get(pools.size() - 1).name());
+                lastRead = Optional.of(pools.getLast().name());
             }
             pages.add(new PageBoundary(complete ? Optional.empty() : lastRead, logIndex));
         }
@@ -310,7 +310,7 @@ final class Subscription {
 
         /** Last log entry that all pages reflect. */
         long firstIndex() {
-            return pages.get(0).index();
+            return pages.getFirst().index();
         }
 
         /** Whether all pages reflect the same log entries. */
@@ -320,7 +320,7 @@ final class Subscription {
 
         /** Last log entry that any page reflects. */
         long lastIndex() {
-            return pages.get(pages.size() - 1).index();
+            return pages.getLast().index();
         }
 
         /** Whether the page with this pool reflects the log entry {@code index}. */

@@ -1,6 +1,5 @@
 package dev.coordinator.server.watch;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ChangeId;
 import dev.coordinator.lease.PoolName;
@@ -56,10 +55,7 @@ public final class WatchHub implements AutoCloseable {
                 0,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new ThreadFactoryBuilder()
-                        .setDaemon(true)
-                        .setNameFormat("watch-hub")
-                        .build(),
+                Thread.ofPlatform().daemon().name("watch-hub").factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
         // If the first task started the thread just as the hub closes, the JDK would drop that thread, and leave the
         // queued tasks without one.
@@ -139,7 +135,7 @@ public final class WatchHub implements AutoCloseable {
             if (!time.await(CLOSING_TIME, thread::awaitTermination)) {
                 thread.shutdownNow();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             thread.shutdownNow();
             Thread.currentThread().interrupt();
         }
@@ -256,7 +252,7 @@ public final class WatchHub implements AutoCloseable {
         void add(Subscription subscription) {
             all.add(subscription);
             WatchFilter filter = subscription.filter();
-            byFilter.computeIfAbsent(filter, key -> new LinkedHashSet<>()).add(subscription);
+            byFilter.computeIfAbsent(filter, _ -> new LinkedHashSet<>()).add(subscription);
             if (filter instanceof WatchFilter.Prefix starts) {
                 prefixes.put(starts.prefix(), filter);
             }

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -174,7 +173,7 @@ final class HttpWebhookTransport implements WebhookTransport {
         headers.put("webhook-timestamp", Long.toString(seconds));
         headers.put("webhook-signature", now.webhookSigner().signatures(message.id(), seconds, message.body()));
         headers.put("coordinator-webhook-keys", now.webhookSigner().keyIds());
-        CompletableFuture<?> unused = now.client()
+        var _ = now.client()
                 .post(headers, message.body(), MAX_RESPONSE_BYTES)
                 .thenApply(this::result)
                 .exceptionally(failure -> DeliveryResult.noResponse(OutboundFailures.describe(failure)))

@@ -1,6 +1,5 @@
 package dev.coordinator.server.webhook;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;
 import dev.coordinator.server.outbox.DeliveryProgress;
@@ -46,20 +45,18 @@ final class WebhookWorker implements AutoCloseable {
         this.name = new WebhookName(settings.name());
         this.outbox = outbox;
         Time time = context.time();
-        thread = time.newScheduler(new ThreadFactoryBuilder()
-                .setDaemon(true)
-                .setNameFormat("webhook-" + name)
-                .build());
+        thread = time.newScheduler(
+                Thread.ofPlatform().daemon().name("webhook-" + name).factory());
         sending = new ThreadPoolExecutor(
                 settings.maxInFlight(),
                 settings.maxInFlight(),
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new ThreadFactoryBuilder()
-                        .setDaemon(true)
-                        .setNameFormat("webhook-" + name + "-sending")
-                        .build());
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("webhook-" + name + "-sending")
+                        .factory());
         sending.allowCoreThreadTimeOut(true);
         try {
             sender = new HttpWebhookTransport(settings, sending, thread, context.version(), time);

@@ -212,7 +212,7 @@ final class OutboundClientTest {
     private int serve(InetAddress address, int port, String response) throws IOException {
         ServerSocket server = new ServerSocket(port, 10, address);
         opened.add(server);
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             while (!server.isClosed()) {
                 try (Socket socket = server.accept()) {
                     BufferedReader in =

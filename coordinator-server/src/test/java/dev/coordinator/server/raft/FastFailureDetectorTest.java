@@ -77,7 +77,7 @@ final class FastFailureDetectorTest {
 
     @Test
     void newLeaderWithoutALostConnectionKeepsTheTimeouts() {
-        FastFailureDetector unused = lossAt(A);
+        var _ = lossAt(A);
 
         currentLeader.set(C, 1);
         currentLeader.set(B, 1);

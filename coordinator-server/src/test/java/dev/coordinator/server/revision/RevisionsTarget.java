@@ -22,7 +22,7 @@ public final class RevisionsTarget implements FuzzTarget {
 
     @Override
     public boolean accepts(byte[] input) {
-        var unused = RevisionExchange.decode(input);
+        var _ = RevisionExchange.decode(input);
         try {
             VerifiedRevision.of(ByteString.copyFrom(input), trusted);
             require(false, "a revision is accepted that the CA has not signed");
@@ -40,8 +40,8 @@ public final class RevisionsTarget implements FuzzTarget {
             RevisionHistory history = revision.history();
             String rules = revision.content().getAccessRules();
             require(RevisionHistory.parse(history.text()).equals(history), "a history changes when it is written");
-            var unusedObjection = installed.objection(revision.number(), history, rules, false);
-            var unusedChanges = installed.changesTo(rules);
+            var _ = installed.objection(revision.number(), history, rules, false);
+            var _ = installed.changesTo(rules);
             InstalledAccessRules next = InstalledAccessRules.parse(installed.successor(
                     revision.number(),
                     history,

@@ -11,7 +11,6 @@ import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -87,7 +86,7 @@ final class TlsHandshakesTest {
                         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                             @Override
                             public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-                                ChannelFuture unused = ctx.writeAndFlush(bytes);
+                                var _ = ctx.writeAndFlush(bytes);
                             }
                         });
                     }

@@ -7,7 +7,6 @@ import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
@@ -89,11 +88,10 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
 
     private void limitUnauthenticated(ChannelHandlerContext context, String origin) {
         if (UNAUTHENTICATED.tryAcquire(origin)) {
-            CompletableFuture<PeerVerdict> unused =
-                    verdict.whenComplete((known, never) -> UNAUTHENTICATED.release(origin));
+            var _ = verdict.whenComplete((_, _) -> UNAUTHENTICATED.release(origin));
         } else {
             reportRejected(context, "too many unauthenticated connections");
-            ChannelFuture unused = context.close();
+            var _ = context.close();
         }
     }
 
@@ -113,7 +111,7 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
     private void handshakeCompleted(ChannelHandlerContext context, SslHandshakeCompletionEvent handshake) {
         if (!handshake.isSuccess() && canTryTheJdk && !(handshake.cause() instanceof SslHandshakeTimeoutException)) {
             verdict.complete(PeerVerdict.TRY_THE_JDK);
-            ChannelFuture unused = context.close();
+            var _ = context.close();
             return;
         }
         Optional<String> objection = handshake.isSuccess()
@@ -124,7 +122,7 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
             context.pipeline().remove(this);
         } else {
             reportRejected(context, objection.get());
-            ChannelFuture unused = context.close();
+            var _ = context.close();
         }
     }
 
@@ -168,6 +166,6 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object tooEarly) {
         ReferenceCountUtil.release(tooEarly);
-        ChannelFuture unused = context.close();
+        var _ = context.close();
     }
 }

@@ -10,7 +10,6 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.server.cluster.RoutedAddress;
 import dev.coordinator.server.raft.transport.PeerAuthHandler.PeerVerdict;
@@ -50,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * five nodes silently cut off, there was no leader for a minute. A candidate therefore waits at most
  * {@link #MAX_SYNC_WAIT} for each peer.
  */
-public final class PeerClient implements RpcClient {
+public final class PeerClient implements RpcClient, AutoCloseable {
 
     /**
      * After this long without a message a keepalive is sent to the peer; after as long again the connection is closed.
@@ -83,10 +82,7 @@ public final class PeerClient implements RpcClient {
             1,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            new ThreadFactoryBuilder()
-                    .setDaemon(true)
-                    .setNameFormat("raft-dial-%d")
-                    .build());
+            Thread.ofPlatform().daemon().name("raft-dial-", 0).factory());
 
     private final Time time;
     private final EventLoops eventLoops = EventLoops.start("raft-out", THREADS);
@@ -186,7 +182,7 @@ public final class PeerClient implements RpcClient {
         if (pauseMillis == 0) {
             attempts.remove(peer);
         } else {
-            var unused = time.schedule(Duration.ofMillis(pauseMillis), () -> attempts.remove(peer));
+            var _ = time.schedule(Duration.ofMillis(pauseMillis), () -> attempts.remove(peer));
         }
     }
 
@@ -216,13 +212,13 @@ public final class PeerClient implements RpcClient {
         Channel channel = connecting.channel();
         PeerVerdict verdict = awaitAuthentication(channel);
         if (verdict != PeerVerdict.ACCEPTED) {
-            ChannelFuture unused = channel.close();
+            var _ = channel.close();
             return verdict == PeerVerdict.TRY_THE_JDK && !closed && tryConnect(peer, target, false);
         }
         PeerConnection connection = channel.pipeline().get(PeerConnection.class);
         connections.put(target, connection);
         long openedNanos = time.nanoTime();
-        ChannelFuture unused = channel.closeFuture().addListener(gone -> {
+        var _ = channel.closeFuture().addListener(gone -> {
             if (connections.remove(target, connection)) {
                 connectionLost(peer, time.since(openedNanos));
             }
@@ -302,7 +298,7 @@ public final class PeerClient implements RpcClient {
             interceptor.send(request, callback, timeoutMillis, connection::sendRequest);
             return;
         }
-        CompletableFuture<?> unused = allowed.thenAccept(isAllowed -> {
+        var _ = allowed.thenAccept(isAllowed -> {
             try {
                 if (!isAllowed) {
                     throw new RemotingException("the request was withheld");
@@ -342,6 +338,11 @@ public final class PeerClient implements RpcClient {
         closed = true;
         connections.values().forEach(PeerConnection::close);
         eventLoops.stop(STOP_MILLIS);
+    }
+
+    @Override
+    public void close() {
+        shutdown();
     }
 
     private static PeerConnection requireConnected(Optional<PeerConnection> connection, Endpoint peer)

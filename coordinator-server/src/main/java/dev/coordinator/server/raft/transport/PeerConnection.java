@@ -8,7 +8,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -49,7 +48,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     void close() {
-        ChannelFuture unused = channel.close();
+        var _ = channel.close();
     }
 
     /**
@@ -71,7 +70,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             throw new RemotingException(channel.remoteAddress() + " reads too slowly");
         }
         ByteBuf frame = encode(PeerRpc.MESSAGE, PeerFrameCodec.ONE_WAY, message);
-        send(new OutstandingRequest(PeerFrameCodec.ONE_WAY, frame, PeerRpc.MESSAGE, (response, failure) -> {}, 0));
+        send(new OutstandingRequest(PeerFrameCodec.ONE_WAY, frame, PeerRpc.MESSAGE, (response, _) -> {}, 0));
     }
 
     /** JRaft would give up a peer permanently if any other exception were thrown. */
@@ -103,7 +102,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         for (OutstandingRequest next = sendQueue.poll(); next != null; next = sendQueue.poll()) {
             if (channel.isActive()) {
                 awaitResponse(next);
-                ChannelFuture unused = channel.write(next.frame);
+                var _ = channel.write(next.frame);
             } else {
                 next.frame.release();
                 next.fail(closedException());
@@ -149,7 +148,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             close();
         } else {
             keepaliveSent = true;
-            ChannelFuture unused = context.writeAndFlush(
+            var _ = context.writeAndFlush(
                     PeerFrameCodec.encodeEmpty(context.alloc(), PeerFrameCodec.KEEPALIVE, PeerFrameCodec.ONE_WAY));
         }
     }

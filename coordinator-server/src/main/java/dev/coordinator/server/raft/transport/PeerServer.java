@@ -150,7 +150,7 @@ public final class PeerServer implements RpcServer {
     private void disconnect(X509Certificate certificate) {
         for (Channel channel : connections) {
             if (isOf(certificate, channel)) {
-                ChannelFuture unused = channel.close();
+                var _ = channel.close();
             }
         }
     }
@@ -326,7 +326,7 @@ public final class PeerServer implements RpcServer {
         }
 
         private void send(ByteBuf frame) {
-            ChannelFuture unused = channel.writeAndFlush(frame);
+            var _ = channel.writeAndFlush(frame);
         }
 
         @Override
@@ -377,7 +377,7 @@ public final class PeerServer implements RpcServer {
 
         @Override
         public void close() {
-            ChannelFuture unused = channel.close();
+            var _ = channel.close();
         }
     }
 

@@ -6,7 +6,6 @@ import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.time.Time;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -66,7 +65,7 @@ final class PeerServerTls {
         Runnable timeOut = () -> pipeline.fireUserEventTriggered(new SslHandshakeCompletionEvent(
                 new SslHandshakeTimeoutException("handshake timed out after " + HANDSHAKE_MILLIS + "ms")));
         Future<?> timer = pipeline.channel().eventLoop().schedule(timeOut, HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
-        PeerAuthHandler.verdict(pipeline.channel()).whenComplete((verdict, never) -> timer.cancel(false));
+        PeerAuthHandler.verdict(pipeline.channel()).whenComplete((verdict, _) -> timer.cancel(false));
     }
 
     /**
@@ -86,7 +85,7 @@ final class PeerServerTls {
             if (chosen.isEmpty()) {
                 // The peer might reject this node's key, which would be reported. It now connects again with the JDK.
                 ReferenceCountUtil.release(bytes);
-                ChannelFuture unused = context.close();
+                var _ = context.close();
                 return;
             }
             SslHandler handler = chosen.get().newHandler(context.alloc());

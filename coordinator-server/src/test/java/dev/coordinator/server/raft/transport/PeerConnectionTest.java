@@ -9,7 +9,6 @@ import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.ByteArrayOutputStream;
@@ -65,7 +64,7 @@ final class PeerConnectionTest {
     @Test
     void requestsEndWithTheConnection() throws Exception {
         CompletableFuture<Object> before = ask();
-        ChannelFuture unused = channel.close();
+        var _ = channel.close();
         CompletableFuture<Object> after = ask();
 
         assertThat(before)
