@@ -19,12 +19,7 @@ public final class RestoreDigest {
      */
     public static String of(String fingerprint, long createdMillis, long epochFloor, boolean unsafeNow) {
         String text = fingerprint + " " + createdMillis + " " + epochFloor + " " + unsafeNow;
-        return HexFormat.of()
-                .formatHex(
-                        Hashing.sha256()
-                                .hashString(text, StandardCharsets.UTF_8)
-                                .asBytes(),
-                        0,
-                        BYTES);
+        byte[] hash = Hashing.sha256().hashString(text, StandardCharsets.UTF_8).asBytes();
+        return HexFormat.of().formatHex(hash, 0, BYTES);
     }
 }

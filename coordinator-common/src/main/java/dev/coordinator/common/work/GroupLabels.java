@@ -36,9 +36,6 @@ public final class GroupLabels {
     /** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */
     public static final String INSTALLED = "coordinator/installed";
 
-    /** Why the program has failed, just before the instance leaves. Version 9 of the lease rules reads it. */
-    public static final String FAILURE = "coordinator/failure";
-
     /** An epoch, a space, and what was killed at the end of that epoch. It is set before the lease is released. */
     public static final String KILLED = "coordinator/killed";
 

@@ -14,12 +14,6 @@ import java.util.Optional;
 /** Reader of what an instance reports about its work. Commands and findings share it, so that their verdicts agree. */
 public record ReportedWork(Instance instance) {
 
-    /**
-     * Words in a part that is down, by which version 9 of the lease rules recognizes a slow start if the host has no room for
-     * {@link GroupLabels#STILL_STARTING}. Commands read only that label.
-     */
-    public static final String STILL_STARTING = "is still starting";
-
     private static final long MAX_START_SECONDS = Duration.ofDays(365).toSeconds();
 
     /** Whether an instance with these labels reports the start of a group. */
