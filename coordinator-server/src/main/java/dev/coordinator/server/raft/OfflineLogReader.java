@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import dev.coordinator.server.cluster.NodeId;
@@ -139,7 +140,8 @@ public final class OfflineLogReader implements Closeable {
             throw damaged(String.valueOf(broken.getMessage()));
         }
         DefaultJRaftServiceFactory library = DefaultJRaftServiceFactory.newInstance();
-        LogStorage log = library.createLogStorage(directory.log().toString(), new RaftOptions());
+        RocksDBLogStorage log = new RocksDBLogStorage(directory.log().toString(), new RaftOptions());
+        RocksDbTuning.pinTableFormat(log);
         LogStorageOptions options = new LogStorageOptions();
         options.setGroupId(group);
         options.setConfigurationManager(new ConfigurationManager());

@@ -2,6 +2,10 @@ package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
@@ -29,15 +33,40 @@ final class RocksDbTuning {
      */
     private static final int TABLE_FORMAT = 6;
 
+    /**
+     * In any format, RocksDB 11 by default marks an index block whose keys are evenly spaced, as those of a log often are.
+     * RocksDB 10 rejects such a block as damaged.
+     */
+    private static final double NO_UNIFORM_BLOCKS = -1;
+
     private RocksDbTuning() {}
 
     /** The options exist as long as the process; each log copies them. */
     static void register() {
         StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, database());
         StorageOptionsFactory.registerRocksDBColumnFamilyOptions(RocksDBLogStorage.class, columns());
-        StorageOptionsFactory.registerRocksDBTableFormatConfig(
-                RocksDBLogStorage.class,
-                StorageOptionsFactory.getDefaultRocksDBTableConfig().setFormatVersion(TABLE_FORMAT));
+    }
+
+    /**
+     * Makes a log that is not open yet write tables that the previous release can read. Registered options can't do that,
+     * because JRaft copies only those that it knows. But it adds its copy to a list just before it opens the database.
+     */
+    static void pinTableFormat(RocksDBLogStorage log) {
+        List<ColumnFamilyOptions> pinning = new ArrayList<>() {
+            @Override
+            public boolean add(ColumnFamilyOptions columns) {
+                BlockBasedTableConfig tables = (BlockBasedTableConfig) columns.tableFormatConfig();
+                tables.setFormatVersion(TABLE_FORMAT).setUniformCvThreshold(NO_UNIFORM_BLOCKS);
+                return super.add(columns.setTableFormatConfig(tables));
+            }
+        };
+        try {
+            Field field = RocksDBLogStorage.class.getDeclaredField("cfOptions");
+            field.setAccessible(true);
+            field.set(log, pinning);
+        } catch (ReflectiveOperationException changed) {
+            throw new LinkageError("this version of JRaft has no list of options", changed);
+        }
     }
 
     private static DBOptions database() {

@@ -64,6 +64,7 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
             throw new IllegalStateException("the log in " + uri + " can't be read: " + unreadable, unreadable);
         }
         TimedLogStorage created = new TimedLogStorage(uri, options, writes, fatalErrorLatch, time);
+        RocksDbTuning.pinTableFormat(created);
         log = created;
         return created;
     }

@@ -33,7 +33,9 @@ final class DevConfigurationTest {
                 ConfigurationLoader.DEFAULT_API_PORT,
                 ConfigurationLoader.DEFAULT_HTTP_PORT,
                 ConfigurationLoader.DEFAULT_RAFT_PORT,
-                0, "c1", false);
+                0,
+                "c1",
+                false);
 
         assertThat(dev.cluster().nodes())
                 .containsExactly(

@@ -81,7 +81,7 @@ final class JvmWarningsIT {
                     token);
 
             coordctl(client, "cluster", "add", "n1", "--api", nodes.api(second), "--raft", nodes.raft(second));
-            coordctl(client, "failover", "billing", "--unsafe-now", "--yes", "--no-wait");
+
             LeaseServiceBlockingStub leases = LeaseServiceGrpc.newBlockingStub(nodes.channel(second))
                     .withInterceptors(ClientToken.from(() -> token).interceptor());
             CheckInRequest checkIn = CheckInRequest.newBuilder()
@@ -90,6 +90,10 @@ final class JvmWarningsIT {
                     .setAddress("10.0.0.8:80")
                     .setFencingAudience("ledger")
                     .build();
+            assertThat(leases.checkIn(checkIn).getEpoch())
+                    .as("a restored pool waits")
+                    .isZero();
+            coordctl(client, "failover", "billing", "--unsafe-now", "--yes", "--no-wait");
             await().atMost(ClusterFixture.PATIENCE)
                     .until(() ->
                             !leases.checkIn(checkIn).getSignedFencingToken().isEmpty());

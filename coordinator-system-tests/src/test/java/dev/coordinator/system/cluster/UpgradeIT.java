@@ -199,7 +199,9 @@ final class UpgradeIT {
                 .getLocation()
                 .getPath();
         assertThat(Files.readString(named("OPTIONS-\\d+", newFiles).getFirst()))
-                .contains("rocksdb_version=" + jar.replaceFirst(".*rocksdbjni-(\\d+\\.\\d+).*", "$1"));
+                .contains("rocksdb_version=" + jar.replaceFirst(".*rocksdbjni-(\\d+\\.\\d+).*", "$1"))
+                // Whether RocksDB would mark a block depends on the sizes of the entries, so a run may have none.
+                .contains("uniform_cv_threshold=-1");
     }
 
     private static List<Path> named(String pattern, List<Path> files) {
@@ -262,6 +264,9 @@ final class UpgradeIT {
         nodes.node(node).startWith(release);
         URI ready = URI.create("http://" + nodes.http(node) + "/readyz");
         await().atMost(PATIENCE)
+                .failFast(() -> assertThat(nodes.node(node).isAlive())
+                        .as(nodes.node(node).output())
+                        .isTrue())
                 .ignoreExceptions()
                 .until(() -> http.send(HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.discarding())
                                 .statusCode()
