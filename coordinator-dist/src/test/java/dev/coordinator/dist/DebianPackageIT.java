@@ -164,7 +164,7 @@ final class DebianPackageIT {
         Ended refused = product.run(script.toString(), "upgrade"); // The caller's JAVA_HOME has a Java 25.
         Ended undone = product.run(script.toString(), "abort-upgrade");
         Files.createSymbolicLink(
-                Files.createDirectory(scratch.resolve("opt")).resolve("jdk-25"),
+                Files.createDirectories(scratch.resolve("usr/lib/jvm")).resolve("jdk-25"),
                 Path.of(System.getProperty("java.home")));
 
         assertThat(refused.status()).isOne();
