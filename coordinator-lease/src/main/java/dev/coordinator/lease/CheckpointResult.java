@@ -9,7 +9,7 @@ public record CheckpointResult(WriteOutcome outcome, String message) {
 
     public static final CheckpointResult CONFIRMED = new CheckpointResult(WriteOutcome.CONFIRMED, "");
 
-    public static final CheckpointResult NOT_FINALIZED = new CheckpointResult(
+    static final CheckpointResult NOT_FINALIZED = new CheckpointResult(
             WriteOutcome.UPGRADE_NOT_FINALIZED,
             "checkpoints need version 3 of the lease rules: upgrade all nodes, then run"
                     + " `coordctl cluster finalize-upgrade`");

@@ -24,7 +24,7 @@ public record ClusterPolicy(
             new ClusterPolicy(List.of(), TtlCap.NONE, StateBudget.NONE, 0, Optional.empty());
 
     /** Result of a change while the cluster uses older rules. */
-    public static final CommandResult NOT_FINALIZED = CommandResult.Rejected.of(
+    static final CommandResult NOT_FINALIZED = CommandResult.Rejected.of(
             CommandResult.RejectionReason.UPGRADE_NOT_FINALIZED,
             "rules_version",
             "a preferred site and a TTL cap need version 5 of the lease rules: upgrade all nodes, then run"

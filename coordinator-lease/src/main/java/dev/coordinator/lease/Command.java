@@ -163,11 +163,7 @@ public sealed interface Command {
                     account);
         }
 
-        public boolean reportsWork() {
-            return !attributes.work().equals(WorkFacts.NONE);
-        }
-
-        public CheckIn withoutWork() {
+        CheckIn withoutWork() {
             return new CheckIn(
                     pool,
                     instance,
@@ -236,21 +232,6 @@ public sealed interface Command {
         public Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq, boolean processDied) {
             this(pool, instance, incarnation, seq, processDied, Optional.empty());
         }
-
-        /** The oldest version of the rules that knows all of it. */
-        public RulesVersion neededRules() {
-            if (failure.isPresent()) {
-                return RulesVersion.V10;
-            }
-            return processDied ? RulesVersion.V4 : RulesVersion.V1;
-        }
-
-        /** The closest leave that these rules know. As the death of the process, a failure still fails the term. */
-        public Leave knownTo(RulesVersion rules) {
-            return rules.isAtLeast(neededRules())
-                    ? this
-                    : new Leave(pool, instance, incarnation, seq, rules.isAtLeast(RulesVersion.V4));
-        }
     }
 
     /** Read barrier. Changes nothing; once it is applied, every earlier command is applied too. */
@@ -275,8 +256,6 @@ public sealed interface Command {
         PoolName pool();
 
         Optional<Precondition> precondition();
-
-        Command withoutPrecondition();
     }
 
     /** Runs an operation on an existing pool. */
@@ -285,11 +264,6 @@ public sealed interface Command {
 
         public Operate(PoolName pool, Operation operation, Requester requester) {
             this(pool, operation, requester, Optional.empty());
-        }
-
-        @Override
-        public Operate withoutPrecondition() {
-            return new Operate(pool, operation, requester);
         }
     }
 
@@ -313,11 +287,6 @@ public sealed interface Command {
 
         public UpdateCheckpoints(PoolName pool, SortedMap<String, String> values, boolean clear, Requester requester) {
             this(pool, values, clear, requester, Optional.empty());
-        }
-
-        @Override
-        public UpdateCheckpoints withoutPrecondition() {
-            return new UpdateCheckpoints(pool, values, clear, requester);
         }
 
         /** Omits the values, which must not appear in logs. */

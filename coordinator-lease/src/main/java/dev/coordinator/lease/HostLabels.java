@@ -29,7 +29,7 @@ public final class HostLabels {
 
     /**
      * Returns what these labels say about the work. Version 9 of the rules depends on that, so it must not change. Later
-     * versions read no label: a node converts those of a check-in that has no report.
+     * versions read no label.
      */
     public static WorkFacts asWorkFacts(Map<String, String> labels) {
         return new WorkFacts(

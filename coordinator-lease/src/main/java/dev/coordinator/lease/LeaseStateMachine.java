@@ -204,11 +204,6 @@ public final class LeaseStateMachine {
         return pools.find(command.pool()).map(pool -> Precondition.metBy(command, pool, time));
     }
 
-    /** The rejection that a command would get now for its precondition. */
-    public Optional<CommandResult.Rejected> checkPrecondition(Command.Conditional command) {
-        return Precondition.rejectionOf(command, pools, time);
-    }
-
     /** Checkpoints of a pool, as a primary would receive them. */
     public Optional<CheckpointsView> checkpoints(PoolName name) {
         return pools.find(name).map(pool -> CheckpointsView.of(pool.checkpoints(), idAllocator));

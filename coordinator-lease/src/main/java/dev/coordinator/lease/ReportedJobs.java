@@ -1,6 +1,5 @@
 package dev.coordinator.lease;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,19 +23,9 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
         return jobs.isEmpty() && events.isEmpty() && problems.isEmpty();
     }
 
-    /** The oldest version of the rules that knows all of it. */
-    public RulesVersion neededRules() {
-        return problems.stream()
-                .map(problem -> problem.kind().since)
-                .max(Comparator.naturalOrder())
-                .orElse(RulesVersion.V5);
-    }
+    /** Returns the part that this version of the rules knows.  */
+    ReportedJobs knownTo(RulesVersion rules) {
 
-    /** Returns the part that this version of the rules knows. Nodes of its release can't read the rest. */
-    public ReportedJobs knownTo(RulesVersion rules) {
-        if (!rules.isAtLeast(RulesVersion.V5)) {
-            return NONE;
-        }
         return new ReportedJobs(
                 jobs,
                 events,

@@ -18,7 +18,7 @@ public record StatedLease(long ttlMillis, boolean isNodeDefault, ClusterTime kep
     public static final StatedLease NONE = new StatedLease(0, false, ClusterTime.ZERO);
 
     /** Notice for an instance that states a lease too early. */
-    public static final String NOT_FINALIZED = "a stated lease needs version 3 of the lease rules: upgrade all nodes,"
+    static final String NOT_FINALIZED = "a stated lease needs version 3 of the lease rules: upgrade all nodes,"
             + " then run `coordctl cluster finalize-upgrade`";
 
     /** The same ratio as in the default settings. */

@@ -107,7 +107,7 @@ final class ScenarioCheckIn {
         return true;
     }
 
-    /** As a host of release 1.6.0 does. A node converts its labels. */
+    /** Also reports what the labels say about the work, so that a scenario means the same under all rules. */
     private void addLabel(String key, String value) {
         SortedMap<String, String> labels = new TreeMap<>(sender.instanceAttributes.labels());
         labels.put(key, value);

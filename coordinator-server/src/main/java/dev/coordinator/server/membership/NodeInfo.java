@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param newestRules the newest version of the lease rules that it supports
  * @param report its figures for the API of the other nodes, without spaces; empty while it starts
  * @param links empty while it starts
- * @param upgrade empty while it starts, and for release 1.6.0
+ * @param upgrade empty while it starts
  */
 public record NodeInfo(
         NodeId node,
@@ -143,9 +143,9 @@ public record NodeInfo(
                 upgrade);
     }
 
-    /** Whether its release is before 1.6.0, the oldest one with which this release works. */
+    /** Whether its release is before {@link RulesFloor#RELEASE}. */
     public boolean isTooOld() {
-        return newestRules < RulesVersion.V9.number();
+        return newestRules < RulesFloor.VERSION.number();
     }
 
     /** Whether it has reported that it is stalled. */

@@ -268,9 +268,11 @@ public final class PeerStatusTracker {
             Report previous = reports.put(node, new Report(info, Math.max(0, before - info.lastLogIndex()), now, true));
             if (info.isTooOld() && (previous == null || !previous.nodeInfo().isTooOld())) {
                 LOG.error(
-                        "event=peer-too-old peer={} why=\"its release is before 1.6.0, and doesn't work with this one\""
-                                + " then=\"roll this node back, and upgrade all nodes to 1.6.0 first\"",
-                        node);
+                        "event=peer-too-old peer={} why=\"its release is before {}, and doesn't work with this one\""
+                                + " then=\"roll this node back, and upgrade all nodes to {} first\"",
+                        node,
+                        RulesFloor.RELEASE,
+                        RulesFloor.RELEASE);
             }
             divergenceDetector.recordReport(node, checksum(clusterMember, info));
             meter.recordAbility(ability(clusterMember, info));

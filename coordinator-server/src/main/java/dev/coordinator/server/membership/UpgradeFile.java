@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * File of the data directory with this node's {@link UpgradeProgress}. Not thread-safe.
  *
- * <p>Release 1.6.0 neither reads nor changes it. So the file names the generation of the log, which changes whenever any
+ * <p>The release of a rollback may leave it unchanged. So the file names the generation of the log, which changes whenever any
  * release opens the log. If that differs at the next start, another release has run, and the time begins again.
  */
 public final class UpgradeFile {

@@ -37,7 +37,6 @@ public final class UpgradeFinalizer {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeFinalizer.class);
 
     private static final int NEWEST = RulesVersion.latestNumber();
-    private static final QuotaKey LEADER = new QuotaKey("the leader");
 
     /** A restart loses at most this much of the time. */
     private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
@@ -177,7 +176,7 @@ public final class UpgradeFinalizer {
         if (!isProposing.compareAndSet(false, true)) {
             return;
         }
-        log.submit(LEADER, new Command.RaiseRules(RulesVersion.of(NEWEST)), new CommandCallback() {
+        log.submit(QuotaKey.LEADER, new Command.RaiseRules(RulesVersion.of(NEWEST)), new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult result) {
                 LOG.info("event=upgrade-finalized rules={} index={}", NEWEST, logIndex);

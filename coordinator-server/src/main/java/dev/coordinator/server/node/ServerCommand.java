@@ -6,6 +6,7 @@ import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.membership.RulesFloor;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ConfigurationOptions;
 import dev.coordinator.server.node.command.ServerExitStatus;
@@ -130,7 +131,8 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
                 "Checks a configuration and the files that it names.",
                 "These are access rules, certificates, keys and secrets. Starts and changes nothing.",
                 "If root runs it, the owner of the data directory must be able to read them.",
-                "If the node has run before, no other node may have a release before 1.6.0.",
+                "If the node has run before, no other node may have a release before " + RulesFloor.RELEASE + ".",
+                "Warns if its start would finalize the upgrade to that release.",
                 "",
                 "Ends with 0 if a node can use them, else with 2 and the reasons."
             })
@@ -152,6 +154,8 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
                     .forEach(each -> spec.commandLine().getErr().println("Warning: " + each));
             NodeUserAccess.require(loaded, spec.commandLine().getErr(), ServerInvocation.timeOf(spec));
             StartupChecks.requireNoTooOldNode(loaded, tls, ServerInvocation.timeOf(spec));
+            StartupChecks.warningOfOldRules(loaded)
+                    .ifPresent(warning -> spec.commandLine().getErr().println("Warning: " + warning));
             spec.commandLine()
                     .getOut()
                     .printf(

@@ -87,8 +87,8 @@ public interface CommandSubmitter {
         /** All readers, because their barriers are all alike. */
         static final QuotaKey READS = new QuotaKey("the readers");
 
-        /** The leader itself, without a client. */
-        static final QuotaKey LEADER = new QuotaKey("the leader");
+        /** The leader or this node itself, without a client. */
+        public static final QuotaKey LEADER = new QuotaKey("the leader");
 
         /**
          * Same result as a record's own method, which is slow until the optimizing compiler has compiled it; senders are

@@ -110,6 +110,10 @@ public interface ReplicatedLog extends AutoCloseable {
             this(role, term, leader, appliedIndex, committedIndex, lastLogIndex, false, false);
         }
 
+        public LogStatus asStalled() {
+            return new LogStatus(role, term, leader, appliedIndex, committedIndex, lastLogIndex, true, replaying);
+        }
+
         /** Status before anything is known. */
         public static final LogStatus UNKNOWN = new LogStatus(RaftRole.CANDIDATE, 0, Optional.empty(), 0, 0, 0);
 

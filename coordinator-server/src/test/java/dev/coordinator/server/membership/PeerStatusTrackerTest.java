@@ -107,13 +107,13 @@ final class PeerStatusTrackerTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            for (int rules : new int[] {9, 8, 8}) {
+            for (int rules : new int[] {10, 9, 9}) {
                 newestRules = rules;
                 time.advance(Duration.ofSeconds(2));
                 assertThat(peerStatusTracker.lagByNode()).containsKey(NEAR);
-                assertThat(lines.list).hasSize(rules == 9 ? 0 : 1);
+                assertThat(lines.list).hasSize(rules == 10 ? 0 : 1);
             }
-            assertThat(lines.list.get(0).getFormattedMessage()).contains("peer=n1", "to 1.6.0 first");
+            assertThat(lines.list.get(0).getFormattedMessage()).contains("peer=n1", "to 2.0.0 first");
         } finally {
             logger.detachAppender(lines);
         }

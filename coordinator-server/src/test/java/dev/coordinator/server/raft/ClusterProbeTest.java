@@ -61,7 +61,7 @@ final class ClusterProbeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8, 5, true", "9, 5, false", "1, 0, false"})
+    @CsvSource({"9, 5, true", "10, 5, false", "1, 0, false"})
     void nodeThatHasRunFindsAnotherOfAReleaseThatIsTooOld(int rules, long lastLogIndex, boolean isFound)
             throws Exception {
         try (TestGroup group = TestGroup.of(root, 1_000, "a", "b")) {

@@ -17,6 +17,7 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RoleReason;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.v1.WorkReport;
@@ -241,17 +242,22 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         }
     }
 
+    /** In a log with rules before version 10, the death of the process stands for a failure. */
+    private Command.Leave leave(PoolName pool, InstanceId id, Request request) {
+        RulesVersion rules = context().referenceLog().latest().rules();
+        Optional<WorkFacts.TermFailure> failure = failure(request.work());
+        return failure.isEmpty() || rules.isAtLeast(RulesVersion.V10)
+                ? new Command.Leave(pool, id, incarnation, request.seq(), false, failure)
+                : new Command.Leave(pool, id, incarnation, request.seq(), rules.isAtLeast(RulesVersion.V4));
+    }
+
     @Override
     public void send(Request request) {
         holdingNothingIsBinding.sent(request);
         PoolName pool = new PoolName(pool());
         InstanceId id = new InstanceId(instance().id());
         if (request.leave()) {
-            Command.Leave leave =
-                    new Command.Leave(pool, id, incarnation, request.seq(), false, failure(request.work()));
-            submit(
-                    request.seq(),
-                    leave.knownTo(context().referenceLog().latest().rules()));
+            submit(request.seq(), leave(pool, id, request));
             return;
         }
         ReportedEpoch reportedEpoch = request.holdingEpoch().isPresent()

@@ -12,8 +12,8 @@ import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
-import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.config.ConfigurationLoader;
+import dev.coordinator.server.membership.RulesFloor;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.runtime.CoordinatorNode;
@@ -87,7 +87,7 @@ final class FirstFormatIT {
                 assertResponses(release + "/started.json");
                 await().atMost(PATIENCE).until(() -> grants(pager).equals(undeliveredGrants(release)));
                 assertThat(get("/metrics").body().lines()).containsAll(lines(release + "/metrics.txt"));
-                assertThat(writeAfterFinalizing(release)).doesNotContain("\"mayBeOld\":true");
+                assertThat(writeCheckpoint()).doesNotContain("\"mayBeOld\":true");
             }
         }
     }
@@ -105,24 +105,32 @@ final class FirstFormatIT {
             assertThat(node.httpPort()).hasValue(ports.get(2));
             assertResponses(release + "/restored.json");
             post("/v1/pools/held:failOver", "{'to': 'b', 'unsafeNow': true}");
-            assertThat(writeAfterFinalizing(release)).contains("\"mayBeOld\":true");
+            assertThat(writeCheckpoint()).contains("\"mayBeOld\":true");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.coordinator.testing.PastRelease#rulesVersions")
+    void oldRulesAreRaisedWithoutARequestAndCheckWarnsOfThat(int release) throws Exception {
+        unpack(release);
+        Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
+
+        CommandRun check = CommandRun.of("check", "--config", configuration.toString());
+
+        assertThat(check.status()).as(check.output()).isEqualTo(ServerExitStatus.OK);
+        assertThat(check.err().contains("ends the way back to 1.6.0")).isEqualTo(release < RulesFloor.VERSION.number());
+        try (CoordinatorNode _ = start(configuration)) {
+            String raised = "coordinator_rules_version " + Math.max(release, RulesFloor.VERSION.number()) + ".0";
+            await("the raised rules").until(() -> get("/metrics").body().contains(raised));
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void aDeadProcessIsAPlainLeaveUntilTheUpgradeIsFinalized(int release) throws Exception {
+    void deadProcessesAndFailedRunsAreRecorded(int release) throws Exception {
         unpack(release);
         try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
-            assertThat(historyAfterDeath("before"))
-                    .contains("CHANGE_CAUSE_LEFT")
-                    .doesNotContain("PROCESS_DIED");
-            assertThat(historyAfterFailedRun("jobs-before")).doesNotContain("JOB_FAILED");
-            assertThat(send("/v1/pools/jobs-before:holdJobs", "{}").body()).contains("UPGRADE_NOT_FINALIZED");
-
-            assertThat(post("/v1/cluster:finalizeUpgrade", "{}"))
-                    .contains("\"rulesVersion\":" + RulesVersion.latestNumber(), "\"previousRulesVersion\":" + release);
 
             assertThat(historyAfterDeath("after")).contains("CHANGE_CAUSE_PROCESS_DIED");
             assertThat(historyAfterFailedRun("jobs-after")).contains("CHANGE_KIND_JOB_FAILED");
@@ -131,7 +139,7 @@ final class FirstFormatIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-    void newProblemsOfHostsAreStoredOnceTheUpgradeIsFinalized(int release) throws Exception {
+    void newProblemsOfHostsAreStored(int release) throws Exception {
         unpack(release);
         Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
         String checkIn = "/v1/pools/held/instances/new:checkIn";
@@ -142,12 +150,7 @@ final class FirstFormatIT {
         String[] ofVersion8 = {"on new: crashed", "on new: no gate", "on new: no web"};
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
-            post(checkIn, report);
-            String pool = get("/v1/pools/held").body();
-            assertThat(pool).doesNotContain(ofVersion8);
-            assertThat(pool.contains("no disk")).isEqualTo(release >= 6);
 
-            post("/v1/cluster:finalizeUpgrade", "{}");
             post(checkIn, report);
         }
         try (CoordinatorNode node = start(configuration)) {
@@ -160,16 +163,14 @@ final class FirstFormatIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
-    void theStateGetsABudgetOnceTheUpgradeIsFinalizedAndKeepsItsPools(int release) throws Exception {
+    void theStateGetsABudgetAndKeepsItsPools(int release) throws Exception {
         unpack(release);
         Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
         String noBudget = "coordinator_state_budget_bytes 0.0";
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
             String history = get("/v1/pools/held/history").body().replaceFirst("\"logIndex\":\"\\d+\".*\\s*$", "");
-            assertThat(get("/metrics").body()).contains(noBudget).doesNotContain("coordinator_state_bytes 0.0");
-
-            post("/v1/cluster:finalizeUpgrade", "{}");
+            assertThat(get("/metrics").body()).doesNotContain("coordinator_state_bytes 0.0");
 
             await("a budget").until(() -> !get("/metrics").body().contains(noBudget));
             assertThat(get("/v1/pools/held/history").body()).startsWith(history);
@@ -178,7 +179,7 @@ final class FirstFormatIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-    void aDoubtCountsOnceTheUpgradeIsFinalizedAndAlsoAfterARestart(int release) throws Exception {
+    void aDoubtCountsAlsoAfterARestart(int release) throws Exception {
         unpack(release);
         Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
         String checkIn = "/v1/pools/doubted/instances/a:checkIn";
@@ -187,8 +188,7 @@ final class FirstFormatIT {
         String keepsJob = "\"noStandbyWithoutDoubt\":true";
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
-            assertThat(post(checkIn, report)).contains("ROLE_PRIMARY").doesNotContain(keepsJob);
-            post("/v1/cluster:finalizeUpgrade", "{}");
+            assertThat(post(checkIn, report)).contains("ROLE_PRIMARY", keepsJob);
         }
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
@@ -198,23 +198,19 @@ final class FirstFormatIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void failedTermsCountOnceTheUpgradeIsFinalizedAndAlsoAfterARestart(int release) throws Exception {
+    void failedTermsCountAlsoAfterARestart(int release) throws Exception {
         unpack(release);
         Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
             post("/v1/pools/crashing/instances/a:checkIn", "{'incarnation': '1', 'seq': '1', 'priority': 10}");
             post("/v1/pools/crashing/instances/b:checkIn", "{}");
-            for (int incarnation = 2; incarnation <= 4; incarnation++) {
-                assertThat(restartAfterCrash(incarnation)).contains("ROLE_PRIMARY");
-            }
-            post("/v1/cluster:finalizeUpgrade", "{}");
-            assertThat(restartAfterCrash(5)).contains("ROLE_PRIMARY");
+            assertThat(restartAfterCrash(2)).contains("ROLE_PRIMARY");
         }
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
             post("/v1/pools/crashing/instances/b:checkIn", "{}");
-            assertThat(restartAfterCrash(6)).contains("ROLE_STANDBY");
+            assertThat(restartAfterCrash(3)).contains("ROLE_STANDBY");
             assertThat(post("/v1/pools/crashing/instances/b:checkIn", "{}")).contains("ROLE_PRIMARY");
         }
     }
@@ -302,18 +298,13 @@ final class FirstFormatIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void aPolicyAppliesToOldPoolsOnceTheUpgradeIsFinalized(int release) throws Exception {
+    void aPolicyAppliesToOldPools(int release) throws Exception {
         unpack(release);
         Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
             assertThat(get("/v1/policy").body()).contains("\"restoreWaitMs\":\"10800000\"");
-            assertThat(send("/v1/policy:preferSite", "{'site': 'ams'}").body()).contains("UPGRADE_NOT_FINALIZED");
-            assertThat(send("/v1/policy:capLeaseTtl", "{'maxLeaseTtlMs': 10799000}")
-                            .body())
-                    .contains("UPGRADE_NOT_FINALIZED");
 
-            post("/v1/cluster:finalizeUpgrade", "{}");
             post("/v1/policy:preferSite", "{'site': 'ams'}");
 
             assertThat(send("/v1/policy:capLeaseTtl", "{'maxLeaseTtlMs': 1000}").body())
@@ -436,21 +427,16 @@ final class FirstFormatIT {
     }
 
     /**
-     * The primary of pool {@code held} writes a checkpoint, which needs the upgrade from the first two releases
-     * to be finalized.
+     * The primary of pool {@code held} writes a checkpoint.
      *
      * @return the checkpoints of the pool just before the write
      */
-    private String writeAfterFinalizing(int release) throws Exception {
+    private String writeCheckpoint() throws Exception {
         String checkIn = "/v1/pools/held/instances/b:checkIn";
         JsonObject primary = JsonParser.parseString(post(checkIn, "{'incarnation': 7, 'seq': 5000}"))
                 .getAsJsonObject();
         String write = "{'incarnation': 7, 'seq': %d, 'checkpointWrite': {'epoch': %s, 'values': {'cursor': '1'}}}";
-        if (release < 3) {
-            assertThat(post(checkIn, write.formatted(5001, primary.get("epoch"))))
-                    .contains("ROLE_PRIMARY", "CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED");
-        }
-        post("/v1/cluster:finalizeUpgrade", "{}");
+
         String before =
                 JsonParser.parseString(get("/v1/pools/held/checkpoints").body()).toString();
         assertThat(post(checkIn, write.formatted(5002, primary.get("epoch"))))

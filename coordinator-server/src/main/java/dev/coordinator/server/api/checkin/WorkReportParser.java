@@ -7,6 +7,7 @@ import dev.coordinator.lease.WorkFacts.BrokenPart;
 import dev.coordinator.lease.WorkFacts.TermFailure;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.FailingPart;
+import dev.coordinator.v1.WorkFailure;
 import dev.coordinator.v1.WorkReport;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,14 +25,7 @@ final class WorkReportParser {
     private WorkReportParser() {}
 
     static WorkFacts parse(CheckInRequest request) {
-        return reported(request).withInstalled(request.containsLabels(HostLabels.INSTALLED));
-    }
 
-    /** Hosts of release 1.6.0 report their work only by labels. */
-    private static WorkFacts reported(CheckInRequest request) {
-        if (!request.hasWork()) {
-            return HostLabels.asWorkFacts(request.getLabelsMap());
-        }
         WorkReport report = request.getWork();
         return new WorkFacts(
                 report.hasStartedEpoch() ? OptionalLong.of(report.getStartedEpoch()) : OptionalLong.empty(),
@@ -43,14 +37,16 @@ final class WorkReportParser {
                         .limit(MAX_PARTS)
                         .toList(),
                 JobReportLimits.firstOf(report.getAwaitedJob(), MAX_NAME),
-                false);
+                request.containsLabels(HostLabels.INSTALLED));
     }
 
     static Optional<TermFailure> failure(WorkReport report) {
-        return Optional.of(report.getFailure())
-                .filter(failure -> report.hasFailure())
-                .map(failure ->
-                        new TermFailure(failure.getEpoch(), JobReportLimits.firstOf(failure.getReason(), MAX_REASON)));
+        if (!report.hasFailure()) {
+            return Optional.empty();
+        }
+        WorkFailure failure = report.getFailure();
+        return Optional.of(
+                new TermFailure(failure.getEpoch(), JobReportLimits.firstOf(failure.getReason(), MAX_REASON)));
     }
 
     private static BrokenPart part(FailingPart part) {

@@ -25,6 +25,7 @@ import dev.coordinator.server.membership.ClusterMembershipService;
 import dev.coordinator.server.membership.LeaderPlacement;
 import dev.coordinator.server.membership.MembershipReconciler;
 import dev.coordinator.server.membership.PeerStatusTracker;
+import dev.coordinator.server.membership.RulesFloor;
 import dev.coordinator.server.membership.UpgradeFile;
 import dev.coordinator.server.membership.UpgradeFinalizer;
 import dev.coordinator.server.membership.UpgradePlan;
@@ -241,6 +242,16 @@ public final class CoordinatorNode implements AutoCloseable {
                 Supplier<Map<NodeId, Long>> heaps =
                         () -> NodeReporter.heaps(apiServerConfig.self(), self, peerStatusTracker);
                 BooleanSupplier leads = () -> log.status().role() == LogStatus.RaftRole.LEADER;
+                RulesFloor floor = new RulesFloor(
+                        apiServerConfig.self(),
+                        commandPipeline,
+                        reads,
+                        rosterHolder::current,
+                        peerStatusTracker::newestRules,
+                        time);
+                // A node that can't serve fails its health checks and ends its sessions, so that clients use another.
+                Supplier<LogStatus> apiStatus =
+                        () -> floor.isBlocked() ? log.status().asStalled() : log.status();
                 UpgradeFinalizer upgrade = new UpgradeFinalizer(
                         upgradeFile,
                         reads,
@@ -274,7 +285,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         apiServerConfig,
                         apiSecurity.takingRevisions(
                                 new RevisionTarget(installer, threads.files(), log.storageId(), rosterHolder::current)),
-                        new StateAccess(nodeMetrics.measure(commandPipeline), reads, log::status, signingContext),
+                        new StateAccess(nodeMetrics.measure(floor), reads, apiStatus, signingContext),
                         nodes,
                         changePublisher,
                         List.of(nodeMetrics.page(reads)),
@@ -294,6 +305,7 @@ public final class CoordinatorNode implements AutoCloseable {
                                 reads::tick,
                                 webhooks::tick,
                                 peerStatusTracker::tick,
+                                floor::tick,
                                 () -> log.followLeases(shortLeases.areInUse()),
                                 new PreferredSiteReader(reads, peerStatusTracker, leaderPlacement)::tick,
                                 () -> {
@@ -312,7 +324,7 @@ public final class CoordinatorNode implements AutoCloseable {
                 threads.everySecond(api::tidySessions);
                 threads.everySecond(new StateBudgetKeeper(
                         reads,
-                        commandPipeline,
+                        floor,
                         leads,
                         () -> rosterHolder.current().members().keySet(),
                         heaps)::tick);

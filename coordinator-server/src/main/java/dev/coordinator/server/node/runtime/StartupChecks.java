@@ -7,12 +7,14 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
+import dev.coordinator.server.membership.RulesFloor;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
+import dev.coordinator.server.raft.StoredRules;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.time.Time;
 import java.io.IOException;
@@ -67,10 +69,20 @@ public final class StartupChecks {
         if (!tooOld.isEmpty()) {
             throw new CommandException(
                     ServerExitStatus.USAGE,
-                    "this release doesn't work with nodes of a release before 1.6.0: "
+                    "this release doesn't work with nodes of a release before " + RulesFloor.RELEASE + ": "
                             + tooOld.stream().map(NodeId::value).collect(Collectors.joining(", "))
-                            + ". Upgrade all nodes to 1.6.0 first");
+                            + ". Upgrade all nodes to " + RulesFloor.RELEASE + " first");
         }
+    }
+
+    /** Returns a warning if the start of this node may raise the rules, and so end the way back to an older release. */
+    public static Optional<String> warningOfOldRules(NodeConfiguration configuration) {
+        return StoredRules.ofLatestSnapshot(configuration.node().dataDir())
+                .filter(stored -> !stored.isAtLeast(RulesFloor.VERSION))
+                .map(stored -> "the latest snapshot of this node has version " + stored.number()
+                        + " of the lease rules. Unless the upgrade to " + RulesFloor.RELEASE
+                        + " was finalized since, this release finalizes it at its start, also if it is held."
+                        + " That ends the way back to 1.6.0 and earlier releases");
     }
 
     /**

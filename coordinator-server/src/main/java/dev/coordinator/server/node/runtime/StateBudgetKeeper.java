@@ -2,10 +2,8 @@ package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
-import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.Requester;
-import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.StateBudget;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.CommandSubmitter;
@@ -16,7 +14,6 @@ import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.Urgency;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +25,6 @@ import org.slf4j.LoggerFactory;
 /** Keeper of the {@link StateBudget}: on the leader, it makes the budget follow the smallest heap of the nodes. */
 final class StateBudgetKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(StateBudgetKeeper.class);
-    private static final QuotaKey LEADER = new QuotaKey("the leader");
 
     private final StateReader state;
     private final CommandSubmitter log;
@@ -68,11 +64,10 @@ final class StateBudgetKeeper {
         if (!leads.getAsBoolean() || !isBusy.compareAndSet(false, true)) {
             return;
         }
-        state.readStale(StateBudgetKeeper::currentBudget, new StateReader.ReadCallback<>() {
+        state.readStale(machine -> machine.policy().stateBudget(), new StateReader.ReadCallback<>() {
             @Override
-            public void succeeded(long logIndex, Optional<StateBudget> current) {
-                current.map(budget -> nextBudget(budget, nodes.get(), heaps.get()))
-                        .orElse(OptionalLong.empty())
+            public void succeeded(long logIndex, StateBudget current) {
+                nextBudget(current, nodes.get(), heaps.get())
                         .ifPresentOrElse(StateBudgetKeeper.this::propose, () -> isBusy.set(false));
             }
 
@@ -83,16 +78,9 @@ final class StateBudgetKeeper {
         });
     }
 
-    /** Empty while the cluster may have nodes that can't read the command. */
-    private static Optional<StateBudget> currentBudget(LeaseStateMachine machine) {
-        return machine.rules().isAtLeast(RulesVersion.V6)
-                ? Optional.of(machine.policy().stateBudget())
-                : Optional.empty();
-    }
-
     private void propose(long bytes) {
         Command command = new Command.ChangePolicy(new PolicyChange.SetStateBudget(bytes), Requester.NONE);
-        log.submit(LEADER, command, Urgency.NOW, new CommandCallback() {
+        log.submit(QuotaKey.LEADER, command, Urgency.NOW, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult result) {
                 LOG.info("event=state-budget-set bytes={} index={}", bytes, logIndex);

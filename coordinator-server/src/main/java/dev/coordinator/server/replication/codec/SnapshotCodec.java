@@ -190,9 +190,7 @@ public final class SnapshotCodec {
             InputStream in, Function<StateSnapshot, S> begin, BiConsumer<S, PoolSnapshot> restore) throws IOException {
         CRC32C checksum = new CRC32C();
         DataInputStream checked = new DataInputStream(new CheckedInputStream(in, checksum));
-        if (!Arrays.equals(checked.readNBytes(MAGIC.length), MAGIC)) {
-            throw new DecodingException("not a snapshot of Coordinator");
-        }
+        requireMagic(checked);
         try {
             RestoredSnapshot<S> snapshot = readMessages(checked, begin, restore);
             long computed = checksum.getValue();
@@ -203,6 +201,19 @@ public final class SnapshotCodec {
             return snapshot;
         } catch (InvalidProtocolBufferException | IllegalArgumentException | ArithmeticException e) {
             throw new DecodingException("the snapshot is damaged", e);
+        }
+    }
+
+    /** Reads the version of the rules from the header alone, so it verifies no checksum. */
+    public static RulesVersion readRules(InputStream in) throws IOException {
+        requireMagic(in);
+        return rulesVersion(
+                message(new DataInputStream(in), ImageHeader.newBuilder()).getRulesVersion());
+    }
+
+    private static void requireMagic(InputStream in) throws IOException {
+        if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
+            throw new DecodingException("not a snapshot of Coordinator");
         }
     }
 

@@ -2,8 +2,6 @@ package dev.coordinator.server.api.checkin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.lease.Command;
-import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.TestNode;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
@@ -17,8 +15,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The report of an agent that a process has died, as the API treats and shows it. */
 final class ProcessDiedTest {
@@ -35,33 +31,6 @@ final class ProcessDiedTest {
     @AfterEach
     void stop() {
         node.close();
-    }
-
-    /** A node of an earlier release would stop at the unknown field. */
-    @ParameterizedTest
-    @EnumSource(names = {"V1", "V2", "V3"})
-    void onlyAPlainLeaveReachesTheLogBeforeVersion4(RulesVersion version) {
-        node.log.raiseRules(version);
-
-        runAsPrimary(1, true);
-
-        assertThat(node.log.commands())
-                .filteredOn(Command.Leave.class::isInstance)
-                .singleElement()
-                .matches(leave -> !((Command.Leave) leave).processDied());
-        assertThat(causes()).contains(ChangeCause.CHANGE_CAUSE_LEFT);
-    }
-
-    @Test
-    void aNodeThatLagsPassesTheReportOnAfterTheUpgradeIsFinalized() {
-        node.log.raiseRules(RulesVersion.V3);
-        runAsPrimary(1, true);
-        node.log.fallBehind();
-        node.log.finalizeUpgrade();
-
-        runAsPrimary(2, true);
-
-        assertThat(causes()).contains(ChangeCause.CHANGE_CAUSE_PROCESS_DIED);
     }
 
     @Test

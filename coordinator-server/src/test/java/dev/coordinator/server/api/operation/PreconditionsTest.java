@@ -3,8 +3,6 @@ package dev.coordinator.server.api.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.lease.Command;
-import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.TestNode;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CheckInRequest;
@@ -32,8 +30,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** An operation does what its preview has shown, or nothing. Instance a is primary, and b ranks above c. */
 final class PreconditionsTest {
@@ -56,10 +52,9 @@ final class PreconditionsTest {
         node.close();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V9", "V10"})
-    void noOperationHitsAnotherPrimary(RulesVersion rules) {
-        node.log.raiseRules(rules);
+    @Test
+    void noOperationHitsAnotherPrimary() {
+        node.log.finalizeUpgrade();
         long seen = pool().getPrimary().getEpoch();
         node.operations()
                 .switchOver(SwitchOverRequest.newBuilder().setPool(POOL).build());
@@ -110,10 +105,9 @@ final class PreconditionsTest {
         assertThat(pool()).isEqualTo(before);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V9", "V10"})
-    void noMoveGoesToAnotherSuccessor(RulesVersion rules) {
-        node.log.raiseRules(rules);
+    @Test
+    void noMoveGoesToAnotherSuccessor() {
+        node.log.finalizeUpgrade();
         SwitchOverRequest switchover = previewedSwitchover("");
         SwitchOverRequest named = previewedSwitchover("b");
         PreviewOperationResponse failover = preview(PreviewedOperation.PREVIEWED_OPERATION_FAIL_OVER, "");
@@ -134,10 +128,9 @@ final class PreconditionsTest {
                 .isEqualTo("b");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V9", "V10"})
-    void aPrimaryIsNotCordonedIfItsSuccessorWouldNoLongerTakeOver(RulesVersion rules) {
-        node.log.raiseRules(rules);
+    @Test
+    void aPrimaryIsNotCordonedIfItsSuccessorWouldNoLongerTakeOver() {
+        node.log.finalizeUpgrade();
         CordonRequest ofPrimary = previewedCordon("a");
         CordonRequest ofStandby = previewedCordon("c");
 
@@ -183,19 +176,6 @@ final class PreconditionsTest {
 
         change.join();
         assertThatThrownBy(late::join).hasMessageContaining("the successor has changed");
-    }
-
-    /** A node of the previous release would stop at such an entry. */
-    @Test
-    void noPreconditionReachesTheLogBeforeVersion10() {
-        node.log.raiseRules(RulesVersion.V9);
-
-        node.operations().switchOver(previewedSwitchover(""));
-
-        assertThat(pool().getTarget()).isEqualTo("b");
-        assertThat(node.log.commands())
-                .noneMatch(command -> command instanceof Command.Conditional conditional
-                        && conditional.precondition().isPresent());
     }
 
     @Test

@@ -3,15 +3,12 @@ package dev.coordinator.server.api.text;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_DAEMON_STAYS;
 import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_GUARD_STAND_IN;
-import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED;
 import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED;
 import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.work.GroupLabels;
-import dev.coordinator.lease.Command;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
-import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.AccessControlledNode;
 import dev.coordinator.v1.CheckInResponse;
@@ -54,27 +51,6 @@ final class HostFindingsTest {
     @AfterEach
     void stop() {
         guarded.close();
-    }
-
-    @Test
-    void newKindsDoNotReachTheLogWhileNodesOfVersion5MayReadIt() {
-        guarded.node.log.raiseRules(RulesVersion.V5);
-
-        CheckInResponse screened = report("a", HOST_PROBLEM_KIND_DAEMON_STAYS, HOST_PROBLEM_KIND_LINE_REJECTED);
-
-        assertThat(guarded.node.log.commands().stream()
-                        .filter(Command.CheckIn.class::isInstance)
-                        .flatMap(command -> ((Command.CheckIn) command).jobs().problems().stream())
-                        .map(ReportedProblem::kind))
-                .containsExactly(ProblemKind.LINE_REJECTED);
-        assertThat(screened.getHandle())
-                .as("a renewal would never bring the rest")
-                .isZero();
-
-        guarded.node.log.finalizeUpgrade();
-
-        assertThat(report("a", HOST_PROBLEM_KIND_DAEMON_STAYS).getHandle()).isNotZero();
-        assertThat(checks()).contains("daemon-stays");
     }
 
     @Test

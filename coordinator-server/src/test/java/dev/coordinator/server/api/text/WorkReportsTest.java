@@ -3,8 +3,6 @@ package dev.coordinator.server.api.text;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.lease.Command;
-import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.AccessControlledNode;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
@@ -95,41 +93,13 @@ final class WorkReportsTest {
     }
 
     @Test
-    void theLabelOfACrashCountsLikeAReport() {
+    void labelsSayNothingAboutTheWork() {
         guarded.node.log.finalizeUpgrade();
         send(request("a").putLabels("coordinator/failure", "the program has exited with 7"));
 
         leave("a", WorkReport.getDefaultInstance());
 
-        assertThat(pool().getLastChange().getCause()).isEqualTo(ChangeCause.CHANGE_CAUSE_WORK_FAILED);
-        assertThat(pool().getLastChange().getComment()).isEqualTo("the program has exited with 7");
-    }
-
-    @Test
-    void besideAReportLabelsSayNothingAboutTheWork() {
-        guarded.node.log.finalizeUpgrade();
-        send(request("a")
-                .putLabels("coordinator/failure", "the program has exited with 7")
-                .setWork(WorkReport.newBuilder().setStartedEpoch(0)));
-
-        leave("a", WorkReport.getDefaultInstance());
-
         assertThat(pool().getLastChange().getCause()).isEqualTo(ChangeCause.CHANGE_CAUSE_LEFT);
-    }
-
-    @Test
-    void noReportReachesTheLogWhileNodesOfVersion9MayReadItButACrashStillCounts() {
-        guarded.node.log.raiseRules(RulesVersion.V9);
-
-        CheckInResponse screened = send(request("a").setWork(FAILING_JOB));
-        leave("a", CRASH);
-
-        assertThat(guarded.node.log.commands())
-                .noneMatch(command -> command instanceof Command.CheckIn checkIn && checkIn.reportsWork())
-                .noneMatch(command -> command instanceof Command.Leave leave
-                        && leave.failure().isPresent());
-        assertThat(screened.getHandle()).as("renewals share their commits").isNotZero();
-        assertThat(pool().getLastChange().getCause()).isEqualTo(ChangeCause.CHANGE_CAUSE_PROCESS_DIED);
     }
 
     @Test
