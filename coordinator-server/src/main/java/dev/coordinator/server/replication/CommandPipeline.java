@@ -733,7 +733,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         send(
                 new ForwardedBatch(this, remote, batch, urgent, callbackExecutor),
                 new PeerMessage.Forward(
-                        batch.stream().map(PendingCommand::command).toList(), urgent, true));
+                        batch.stream().map(PendingCommand::command).toList(), urgent));
     }
 
     private void send(ForwardedBatch batch, PeerMessage request) {

@@ -95,33 +95,25 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
     }
 
     private void complete(ForwardResponse forwardResponse) {
-        if (forwardResponse instanceof ForwardResponse.Completed all) {
-
-            complete(all, 0);
-        } else if (forwardResponse instanceof ForwardResponse.Part part) {
-
-            complete(part.completed(), part.continuation());
-        } else if (forwardResponse instanceof ForwardResponse.NotLeading) {
-            fail(CommandFailure.NO_LEADER);
-        } else if (forwardResponse instanceof ForwardResponse.Overloaded) {
-            fail(CommandFailure.OVERLOADED);
-        } else {
-            fail(CommandFailure.OUTCOME_UNKNOWN);
+        switch (forwardResponse) {
+            case ForwardResponse.Completed next -> completeCommands(next);
+            case ForwardResponse.NotLeading _ -> fail(CommandFailure.NO_LEADER);
+            case ForwardResponse.Overloaded _ -> fail(CommandFailure.OVERLOADED);
+            case ForwardResponse.Unknown _ -> fail(CommandFailure.OUTCOME_UNKNOWN);
         }
     }
 
-    /** @param continuation identifies the remaining results; 0 if these are the last */
-    private void complete(ForwardResponse.Completed next, long continuation) {
+    private void completeCommands(ForwardResponse.Completed next) {
         List<CommandResult> commandResults = next.commandResults();
         int from = completedCount;
         int to = from + commandResults.size();
-        boolean isLast = continuation == 0;
+        boolean isLast = next.continuation() == 0;
         if (isLast ? to != batch.size() : to == from || to >= batch.size()) {
             fail(CommandFailure.OUTCOME_UNKNOWN);
             return;
         }
         // Send the next batch, or request the next part, before the callers of this one receive their results.
-        if (isLast ? owner.endForwarded(this) : owner.fetch(this, new PeerMessage.Fetch(continuation, to))) {
+        if (isLast ? owner.endForwarded(this) : owner.fetch(this, new PeerMessage.Fetch(next.continuation(), to))) {
             completedCount = to;
             for (int i = from; i < to; i++) {
                 batch.get(i).completed(next.logIndexes().get(i - from), commandResults.get(i - from));

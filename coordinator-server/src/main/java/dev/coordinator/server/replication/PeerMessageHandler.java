@@ -18,7 +18,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -91,7 +90,7 @@ final class PeerMessageHandler {
             response.send(ForwardResponseCodec.encode(new ForwardResponse.Completed(0, List.of())));
             return;
         }
-        ResultCollector resultCollector = new ResultCollector(commands.size(), forward.acceptsParts(), response);
+        ResultCollector resultCollector = new ResultCollector(commands.size(), response);
         List<PendingCommand> pending = new ArrayList<>(commands.size());
         for (int i = 0; i < commands.size(); i++) {
             pending.add(PendingCommand.of(QuotaKey.FORWARDED, commands.get(i), resultCollector.callback(i)));
@@ -104,25 +103,15 @@ final class PeerMessageHandler {
     }
 
     private void sendNextPart(PeerMessage.Fetch fetch, PeerTransport.PeerResponder response) {
-        Optional<PartialResponse> rest;
+        PartialResponse rest;
         synchronized (partialResponses) {
-            rest = Optional.ofNullable(partialResponses.remove(fetch.continuation()));
+            rest = partialResponses.remove(fetch.continuation());
         }
-        rest.filter(found ->
-                        fetch.received() < found.completed().commandResults().size())
-                .ifPresentOrElse(
-                        found -> sendPart(found.completed(), fetch.received(), fetch.continuation(), response),
-                        () -> response.send(ForwardResponseCodec.encode(new ForwardResponse.Unknown())));
-    }
-
-    private void send(ForwardResponse.Completed completed, boolean acceptsParts, PeerTransport.PeerResponder response) {
-        (acceptsParts
-                        ? Optional.<byte[]>empty()
-                        : ForwardResponseCodec.encode(completed, PeerTransport.MAX_MESSAGE_BYTES))
-                .ifPresentOrElse(
-                        response::send,
-                        () -> sendPart(
-                                completed, 0, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), response));
+        if (rest != null && fetch.received() < rest.completed().commandResults().size()) {
+            sendPart(rest.completed(), fetch.received(), fetch.continuation(), response);
+        } else {
+            response.send(ForwardResponseCodec.encode(new ForwardResponse.Unknown()));
+        }
     }
 
     private void sendPart(
@@ -153,7 +142,7 @@ final class PeerMessageHandler {
     private final class ResultCollector {
 
         private final PeerTransport.PeerResponder response;
-        private final boolean acceptsParts;
+
         private final List<CommandResult> commandResults;
         private final long[] logIndexes;
         private int remaining;
@@ -161,8 +150,8 @@ final class PeerMessageHandler {
         private boolean unknown;
         private boolean overloaded;
 
-        ResultCollector(int size, boolean acceptsParts, PeerTransport.PeerResponder response) {
-            this.acceptsParts = acceptsParts;
+        ResultCollector(int size, PeerTransport.PeerResponder response) {
+
             this.response = response;
             this.commandResults = new ArrayList<>(Collections.nCopies(size, CommandResult.BARRIER_PASSED));
             this.logIndexes = new long[size];
@@ -212,14 +201,16 @@ final class PeerMessageHandler {
             } else if (notAppended > 0) {
                 response.send(ForwardResponseCodec.encode(new ForwardResponse.NotLeading()));
             } else if (commandResults.size() > MAX_RESULTS_ENCODED_INLINE) {
-                encoder.execute(() -> send(allResults(true), acceptsParts, response));
+                encoder.execute(this::sendResults);
             } else {
-                send(allResults(false), false, response);
+                sendResults();
             }
         }
 
-        private ForwardResponse.Completed allResults(boolean supportsParts) {
-            return new ForwardResponse.Completed(ImmutableLongArray.copyOf(logIndexes), commandResults, supportsParts);
+        private void sendResults() {
+            ForwardResponse.Completed all =
+                    new ForwardResponse.Completed(ImmutableLongArray.copyOf(logIndexes), commandResults, 0);
+            sendPart(all, 0, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), response);
         }
     }
 }

@@ -101,7 +101,7 @@ final class DelayedRenewalsTest {
 
         PeerMessage sent = PeerMessageCodec.decode(follower.peers.sent.getLast().request);
 
-        assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true, true));
+        assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true));
     }
 
     @Test
@@ -194,7 +194,7 @@ final class DelayedRenewalsTest {
         follower.peers.ask(announcementFor("orders"));
 
         assertThat(PeerMessageCodec.decode(follower.peers.sent.getLast().request))
-                .isEqualTo(new PeerMessage.Forward(List.of(RENEWAL), true, true));
+                .isEqualTo(new PeerMessage.Forward(List.of(RENEWAL), true));
     }
 
     @Test

@@ -43,7 +43,7 @@ public final class FakePeers implements PeerTransport {
 
     /** Encodes the request by which a follower forwards commands to the leader. */
     static byte[] passedOn(List<Command> commands) {
-        return PeerMessageCodec.encode(new PeerMessage.Forward(commands, true, false));
+        return PeerMessageCodec.encode(new PeerMessage.Forward(commands, true));
     }
 
     /** Decodes the commands of a forwarded batch. */

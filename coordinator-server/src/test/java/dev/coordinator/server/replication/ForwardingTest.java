@@ -61,7 +61,7 @@ final class ForwardingTest {
         }
 
         respond(ForwardResponseCodec.encode(
-                new ForwardResponse.Completed(ImmutableLongArray.of(5, 4), List.of(first, second), false)));
+                new ForwardResponse.Completed(ImmutableLongArray.of(5, 4), List.of(first, second), 0)));
 
         assertThat(last.calls).containsExactly(second);
         assertThat(last.logIndex).isEqualTo(4);
@@ -256,8 +256,9 @@ final class ForwardingTest {
     }
 
     private static byte[] part(int decisions, long continuation) {
-        return ForwardResponseCodec.encode(new ForwardResponse.Part(
-                new ForwardResponse.Completed(1, Collections.nCopies(decisions, CommandResult.BARRIER_PASSED)),
+        return ForwardResponseCodec.encode(new ForwardResponse.Completed(
+                ImmutableLongArray.copyOf(Collections.nCopies(decisions, 1L)),
+                Collections.nCopies(decisions, CommandResult.BARRIER_PASSED),
                 continuation));
     }
 

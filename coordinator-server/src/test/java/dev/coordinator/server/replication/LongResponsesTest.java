@@ -2,6 +2,7 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceAttributes;
@@ -70,17 +71,15 @@ final class LongResponsesTest {
         assertThat(longestResponse).isLessThan(50_000);
     }
 
-    /** A follower of release 1.6.0 begins that way. */
+    /** Otherwise a leader of release 2.0.0 would repeat the labels of the primary in each result. */
     @Test
-    void followerThatAcceptsNoPartsReceivesOneMessageAndLearnsOfThem() {
-        List<byte[]> received = leader.peers.ask(FakePeers.passedOn(manyCheckInsOfOnePool()));
-        leader.log.commitAll(leader.replica);
-        leader.callbackExecutor.drain();
+    void followerTellsItsLeaderThatItAcceptsParts() throws InvalidProtocolBufferException {
+        follower.submit(PipelineFixture.checkIn("p", "a"));
 
-        assertThat(ForwardResponseCodec.decode(received.get(0)))
-                .isInstanceOfSatisfying(
-                        ForwardResponse.Completed.class,
-                        all -> assertThat(all.supportsParts()).isTrue());
+        assertThat(dev.coordinator.journal.v1.PeerMessage.parseFrom(follower.peers.sent.remove().request)
+                        .getForward()
+                        .getAcceptsParts())
+                .isTrue();
     }
 
     private List<Command> manyCheckInsOfOnePool() {
@@ -102,9 +101,9 @@ final class LongResponsesTest {
         List<byte[]> received = leader.peers.ask(FakePeers.passedOn(commands));
         leader.log.commitAll(leader.replica);
         leader.callbackExecutor.drain();
-        ForwardResponse.Part first = (ForwardResponse.Part) ForwardResponseCodec.decode(received.get(0));
+        ForwardResponse.Completed first = (ForwardResponse.Completed) ForwardResponseCodec.decode(received.get(0));
         PeerMessage.Fetch next = new PeerMessage.Fetch(
-                first.continuation(), first.completed().commandResults().size());
+                first.continuation(), first.commandResults().size());
 
         leader.time.advance(CommandPipeline.FORWARD_TIMEOUT.plusMillis(1));
         leader.commandPipeline.tick();

@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Responses to forwarded batches ↔ bytes. */
 public final class ForwardResponseCodec {
@@ -39,53 +40,23 @@ public final class ForwardResponseCodec {
 
     /** Encodes a response of any length. */
     public static byte[] encode(ForwardResponse forwardResponse) {
-        if (forwardResponse instanceof ForwardResponse.Completed completed) {
-            return encode(completed, Integer.MAX_VALUE).orElseThrow();
-        }
         ForwardReply.Builder reply = ForwardReply.newBuilder();
-        if (forwardResponse instanceof ForwardResponse.Part part) {
-            PartBuilder out = new PartBuilder(part.completed());
-            for (int i = 0; i < part.completed().commandResults().size(); i++) {
-                out.add(i);
+        switch (forwardResponse) {
+            case ForwardResponse.Completed completed -> {
+                PartBuilder part = new PartBuilder(completed);
+                IntStream.range(0, completed.commandResults().size()).forEach(part::add);
+                reply.setPart(part.build(completed.continuation()));
             }
-            reply.setPart(out.build(part.continuation()));
-        } else if (forwardResponse instanceof ForwardResponse.Unknown) {
-            reply.setUnknown(dev.coordinator.journal.v1.Unknown.getDefaultInstance());
-        } else if (forwardResponse instanceof ForwardResponse.NotLeading) {
-            reply.setNotAppended(NotAppended.newBuilder().setNotLeading(true));
-        } else if (forwardResponse instanceof ForwardResponse.Overloaded) {
-            reply.setNotAppended(NotAppended.getDefaultInstance());
-        } else {
-            throw new IllegalStateException("no encoding for " + forwardResponse);
+            case ForwardResponse.Unknown _ -> reply.setUnknown(dev.coordinator.journal.v1.Unknown.getDefaultInstance());
+            case ForwardResponse.NotLeading _ ->
+                reply.setNotAppended(NotAppended.newBuilder().setNotLeading(true));
+            case ForwardResponse.Overloaded _ -> reply.setNotAppended(NotAppended.getDefaultInstance());
         }
         return reply.build().toByteArray();
     }
 
-    /** Encodes a response in one piece, in which each result has its own copy of the primary; empty if it exceeds {@code maxBytes}. */
-    public static Optional<byte[]> encode(ForwardResponse.Completed completed, int maxBytes) {
-        dev.coordinator.journal.v1.Outcomes.Builder out =
-                dev.coordinator.journal.v1.Outcomes.newBuilder().setLogIndex(completed.lastLogIndex());
-        Map<PrimaryView, Primary> labelled = new HashMap<>();
-        long bytes = 0;
-        for (int i = 0; i < completed.commandResults().size(); i++) {
-            Outcome outcome = encode(completed.commandResults().get(i), labelled)
-                    .setLaterEntries(out.getLogIndex() - completed.logIndexes().get(i))
-                    .build();
-            bytes += outcome.getSerializedSize();
-            if (bytes > maxBytes) {
-                return Optional.empty();
-            }
-            out.addOutcomes(outcome);
-        }
-        ForwardReply reply = ForwardReply.newBuilder()
-                .setOutcomes(out)
-                .setKnowsParts(completed.supportsParts())
-                .build();
-        return reply.getSerializedSize() > maxBytes ? Optional.empty() : Optional.of(reply.toByteArray());
-    }
-
     /**
-     * Encodes the next part of a response that is too long for one message.
+     * Encodes the next part of a response, which may be its only one.
      *
      * @param from number of results in the previous parts
      * @param continuation identifies the remaining results, if there are any
@@ -127,20 +98,31 @@ public final class ForwardResponseCodec {
 
         /** Adds the result with this position in the response. */
         void add(int number) {
-            CommandResult commandResult = completed.commandResults().get(number);
-            Outcome.Builder encoded = commandResult instanceof CommandResult.CheckInResult checkInResult
-                    ? Outcome.newBuilder()
-                            .setAnswer(encode(checkInResult)
-                                    .setSharedPrimary(checkInResult
-                                            .primary()
-                                            .map(this::position)
-                                            .orElse(0)))
-                    : encode(commandResult, Map.of());
-            Outcome outcome = encoded.setLaterEntries(
+            Outcome outcome = outcome(completed.commandResults().get(number))
+                    .setLaterEntries(
                             outcomes.getLogIndex() - completed.logIndexes().get(number))
                     .build();
             bytes += outcome.getSerializedSize();
             outcomes.addOutcomes(outcome);
+        }
+
+        private Outcome.Builder outcome(CommandResult commandResult) {
+            Outcome.Builder out = Outcome.newBuilder();
+            return switch (commandResult) {
+                case CommandResult.CheckInResult checkedIn ->
+                    out.setAnswer(encode(checkedIn)
+                            .setSharedPrimary(
+                                    checkedIn.primary().map(this::position).orElse(0)));
+                case CommandResult.Left(var ended) ->
+                    out.setLeft(Left.newBuilder()
+                            .setEndedEpoch(ended.map(LeaseEpoch::number).orElse(0L)));
+                case CommandResult.BarrierPassed _ -> out.setPassed(Passed.getDefaultInstance());
+                case CommandResult.SettingsApplied(var settings) -> out.setSettings(SettingsCodec.encodeAll(settings));
+                case CommandResult.CheckpointsUpdated(var checkpoints) ->
+                    out.setCheckpoints(CheckpointCodec.encode(checkpoints));
+                case CommandResult.Rejected rejected -> out.setRefused(encode(rejected));
+                case CommandResult.OperationAccepted accepted -> out.setOperated(encode(accepted));
+            };
         }
 
         /** Position of the primary in the list, counted from 1. */
@@ -167,14 +149,11 @@ public final class ForwardResponseCodec {
         try {
             ForwardReply reply = ForwardReply.parseFrom(bytes);
             return switch (reply.getReplyCase()) {
-                case OUTCOMES -> decode(reply.getOutcomes(), List.of(), reply.getKnowsParts());
+                case OUTCOMES -> decode(reply.getOutcomes(), List.of(), 0);
                 case PART ->
-                    new ForwardResponse.Part(
-                            decode(
-                                    reply.getPart().getOutcomes(),
-                                    CodecSupport.decodeList(
-                                            reply.getPart().getPrimariesList(), ForwardResponseCodec::decode),
-                                    false),
+                    decode(
+                            reply.getPart().getOutcomes(),
+                            CodecSupport.decodeList(reply.getPart().getPrimariesList(), ForwardResponseCodec::decode),
                             reply.getPart().getContinuation());
                 case NOT_APPENDED ->
                     reply.getNotAppended().getNotLeading()
@@ -186,37 +165,6 @@ public final class ForwardResponseCodec {
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new DecodingException("unreadable response of " + bytes.length + " bytes", e);
         }
-    }
-
-    /** @param labelled encoded primaries with labels, which are long and the same in many results */
-    private static Outcome.Builder encode(CommandResult commandResult, Map<PrimaryView, Primary> labelled) {
-        Outcome.Builder out = Outcome.newBuilder();
-        if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
-            Answer.Builder encoded = encode(checkInResult);
-            checkInResult
-                    .primary()
-                    .ifPresent(view -> encoded.setPrimary(
-                            view.labels().isEmpty()
-                                    ? encode(view)
-                                    : labelled.computeIfAbsent(view, ForwardResponseCodec::encode)));
-            out.setAnswer(encoded);
-        } else if (commandResult instanceof CommandResult.Left left) {
-            out.setLeft(Left.newBuilder()
-                    .setEndedEpoch(left.ended().map(LeaseEpoch::number).orElse(0L)));
-        } else if (commandResult instanceof CommandResult.BarrierPassed) {
-            out.setPassed(Passed.getDefaultInstance());
-        } else if (commandResult instanceof CommandResult.SettingsApplied settings) {
-            out.setSettings(SettingsCodec.encodeAll(settings.settings()));
-        } else if (commandResult instanceof CommandResult.CheckpointsUpdated updated) {
-            out.setCheckpoints(CheckpointCodec.encode(updated.checkpoints()));
-        } else if (commandResult instanceof CommandResult.Rejected rejected) {
-            out.setRefused(encode(rejected));
-        } else if (commandResult instanceof CommandResult.OperationAccepted operationAccepted) {
-            out.setOperated(encode(operationAccepted));
-        } else {
-            throw new IllegalStateException("no encoding for " + commandResult);
-        }
-        return out;
     }
 
     private static Refused encode(CommandResult.Rejected rejected) {
@@ -285,12 +233,12 @@ public final class ForwardResponseCodec {
     }
 
     private static ForwardResponse.Completed decode(
-            dev.coordinator.journal.v1.Outcomes in, List<PrimaryView> sharedPrimaries, boolean partsKnown) {
+            dev.coordinator.journal.v1.Outcomes in, List<PrimaryView> sharedPrimaries, long continuation) {
         return new ForwardResponse.Completed(
                 ImmutableLongArray.copyOf(in.getOutcomesList().stream()
                         .mapToLong(outcome -> in.getLogIndex() - outcome.getLaterEntries())),
                 CodecSupport.decodeList(in.getOutcomesList(), outcome -> decode(outcome, sharedPrimaries)),
-                partsKnown);
+                continuation);
     }
 
     private static CommandResult decode(Outcome in, List<PrimaryView> sharedPrimaries) {
@@ -371,7 +319,7 @@ public final class ForwardResponseCodec {
                         in.getHoldJobsForMs(),
                         CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode),
                         in.getNoStandbyWithoutDoubt(),
-                        Optional.of(in.getRunsMayFinish()).filter(value -> in.hasRunsMayFinish())),
+                        in.hasRunsMayFinish() ? Optional.of(in.getRunsMayFinish()) : Optional.empty()),
                 in.getBudgetNotice());
     }
 

@@ -15,13 +15,11 @@ public sealed interface PeerMessage {
      * Commands for the leader, without a timestamp. Has a response.
      *
      * @param urgent whether a caller waits for the results
-     * @param acceptsParts whether the response may be an {@link ForwardResponse.Part} even if it would fit in one message.
-     *     Always true, except from a node of release 1.6.0 that has yet to learn that its leader supports parts
      */
-    record Forward(List<Command> commands, boolean urgent, boolean acceptsParts) implements PeerMessage {}
+    record Forward(List<Command> commands, boolean urgent) implements PeerMessage {}
 
     /**
-     * Requests the next {@link ForwardResponse.Part} of a response. Has a response.
+     * Requests the next part of a response. Has a response.
      *
      * @param continuation from the previous part
      * @param received number of results received so far
@@ -47,13 +45,12 @@ public sealed interface PeerMessage {
     sealed interface ForwardResponse {
 
         /**
-         * One result for each command, in order.
+         * The results of the commands, in order. If they are too long for one message, it has only some of them.
          *
          * @param logIndexes the entry of each command. A batch may be spread over several
-         * @param supportsParts whether the leader supports {@link PeerMessage.Forward#acceptsParts}; only set in responses to
-         *     many commands, for nodes of release 1.6.0
+         * @param continuation identifies the remaining results, for {@link PeerMessage.Fetch}; 0 if there are none
          */
-        record Completed(ImmutableLongArray logIndexes, List<CommandResult> commandResults, boolean supportsParts)
+        record Completed(ImmutableLongArray logIndexes, List<CommandResult> commandResults, long continuation)
                 implements ForwardResponse {
             public Completed {
                 commandResults = List.copyOf(commandResults);
@@ -63,21 +60,13 @@ public sealed interface PeerMessage {
                 this(
                         ImmutableLongArray.copyOf(Collections.nCopies(commandResults.size(), logIndex)),
                         commandResults,
-                        false);
+                        0);
             }
 
             long lastLogIndex() {
                 return logIndexes.stream().max().orElse(0);
             }
         }
-
-        /**
-         * Some of the results, if a response with all of them would be too long.
-         *
-         * @param completed the next results, in order
-         * @param continuation identifies the remaining results, for {@link PeerMessage.Fetch}; 0 in the last part
-         */
-        record Part(Completed completed, long continuation) implements ForwardResponse {}
 
         /** Nothing was appended, because the node is not the leader. */
         record NotLeading() implements ForwardResponse {}

@@ -21,7 +21,7 @@ public final class PeerMessageCodec {
             out.setForward(Forward.newBuilder()
                     .addAllRuns(CommandCodec.encode(forward.commands()))
                     .setUnhurried(!forward.urgent())
-                    .setAcceptsParts(forward.acceptsParts()));
+                    .setAcceptsParts(true));
         } else if (message instanceof PeerMessage.Announcement announcement) {
             out.setAnnouncement(encode(announcement));
         } else if (message instanceof PeerMessage.ProposeKey proposeKey) {
@@ -60,8 +60,7 @@ public final class PeerMessageCodec {
                 case FORWARD ->
                     new PeerMessage.Forward(
                             CommandCodec.decode(in.getForward().getRunsList()),
-                            !in.getForward().getUnhurried(),
-                            in.getForward().getAcceptsParts());
+                            !in.getForward().getUnhurried());
                 case ANNOUNCEMENT -> decode(in.getAnnouncement());
                 case OFFERED_KEY -> new PeerMessage.ProposeKey(KeyCodec.decode(in.getOfferedKey()));
                 case FETCH_OUTCOMES ->

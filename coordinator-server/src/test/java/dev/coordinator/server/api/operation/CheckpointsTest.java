@@ -154,7 +154,9 @@ final class CheckpointsTest {
                         CheckpointOutcome.CHECKPOINT_OUTCOME_INVALID);
         assertThat(responses.get(0).getCheckpointWrite().getMessage()).contains("big", "4096", "60003");
         assertThat(responses.toString()).doesNotContain(SECRET);
-        assertThat(node.log.commands().stream().skip(1)).allMatch(command -> command instanceof Command.CheckIn checkIn && checkIn.write().isEmpty());
+        assertThat(node.log.commands().stream().skip(1))
+                .allMatch(command -> command instanceof Command.CheckIn checkIn
+                        && checkIn.write().isEmpty());
     }
 
     @Test

@@ -70,8 +70,8 @@ final class CodecRoundTripTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             RandomValues any = new RandomValues(seed);
             List<PeerMessage> messages = List.of(
-                    new PeerMessage.Forward(any.group().commands(), true, false),
-                    new PeerMessage.Forward(any.group().commands(), false, false),
+                    new PeerMessage.Forward(any.group().commands(), true),
+                    new PeerMessage.Forward(any.group().commands(), false),
                     new PeerMessage.Announcement(
                             seed, List.of(any.change(new PoolName("p")), any.change(new PoolName("q")))));
 

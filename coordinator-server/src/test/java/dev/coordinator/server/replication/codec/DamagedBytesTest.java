@@ -273,7 +273,7 @@ final class DamagedBytesTest {
 
     private static dev.coordinator.server.replication.codec.PeerMessage forward(Command command) {
         return new dev.coordinator.server.replication.codec.PeerMessage.Forward(
-                Collections.nCopies(1_000, command), true, false);
+                Collections.nCopies(1_000, command), true);
     }
 
     private static void assertRejected(byte[] bytes, String how) {

@@ -3,7 +3,7 @@ package dev.coordinator.server.replication.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.common.primitives.ImmutableLongArray;
 import dev.coordinator.journal.v1.Answer;
 import dev.coordinator.journal.v1.ForwardReply;
 import dev.coordinator.journal.v1.Outcome;
@@ -41,7 +41,7 @@ final class ForwardResponseCodecTest {
     @Test
     void partIsDecodedToTheSameValue() {
         for (long seed = 0; seed < SearchDepth.times(400); seed++) {
-            ForwardResponse part = new ForwardResponse.Part(new RandomCommandResults(seed).decided(), seed);
+            ForwardResponse part = new RandomCommandResults(seed).decided(seed);
 
             byte[] bytes = ForwardResponseCodec.encode(part);
 
@@ -56,25 +56,14 @@ final class ForwardResponseCodecTest {
     @Test
     void encodingOfAPartIsUnchanged() {
         TreeMap<String, String> labels = new TreeMap<>(Map.of("zone", "b"));
-        ForwardResponse part = new ForwardResponse.Part(
-                new ForwardResponse.Completed(
-                        5, List.of(standby(1, labels), CommandResult.BARRIER_PASSED, standby(1, labels))),
+        ForwardResponse part = new ForwardResponse.Completed(
+                ImmutableLongArray.of(5, 5, 5),
+                List.of(standby(1, labels), CommandResult.BARRIER_PASSED, standby(1, labels)),
                 9);
 
         assertThat(HexFormat.of().formatHex(ForwardResponseCodec.encode(part)))
                 .isEqualTo(
                         "22760a480805121f0a1d080128e80760016902000000000000007004820101708a01016290010112021a00121f0a1d080128e80760016902000000000000007004820101708a01016290010112210a016110011803220b31302e302e302e313a38302a090a047a6f6e651201623001190900000000000000");
-    }
-
-    @Test
-    void responseThatFitsHasTheFormThatEveryReleaseReads() {
-        ForwardResponse.Completed completed =
-                new ForwardResponse.Completed(5, List.of(standby(1, labels(256)), standby(1, labels(256))));
-        byte[] whole = ForwardResponseCodec.encode(completed);
-
-        assertThat(ForwardResponseCodec.encode(completed, whole.length)).hasValue(whole);
-        assertThat(ForwardResponseCodec.encode(completed, whole.length - 1)).isEmpty();
-        assertThat(ForwardResponseCodec.decode(whole)).isEqualTo(completed);
     }
 
     @Test
@@ -85,12 +74,11 @@ final class ForwardResponseCodecTest {
         }
         ForwardResponse.Completed completed = new ForwardResponse.Completed(5, commandResults);
 
-        assertThat(ForwardResponseCodec.encode(completed, MAX_BYTES)).isEmpty();
         ForwardResponseCodec.EncodedPart part = ForwardResponseCodec.encodePart(completed, 0, 9, MAX_BYTES);
 
         assertThat(part.isLast()).isTrue();
         assertThat(part.bytes()).hasSizeLessThan(200_000);
-        assertThat(ForwardResponseCodec.decode(part.bytes())).isEqualTo(new ForwardResponse.Part(completed, 0));
+        assertThat(ForwardResponseCodec.decode(part.bytes())).isEqualTo(completed);
     }
 
     @Test
@@ -106,25 +94,14 @@ final class ForwardResponseCodecTest {
             ForwardResponseCodec.EncodedPart encoded =
                     ForwardResponseCodec.encodePart(completed, received.size(), 9, 1 << 20);
             assertThat(encoded.bytes()).hasSizeLessThan((1 << 20) + 20_000);
-            ForwardResponse.Part part = (ForwardResponse.Part) ForwardResponseCodec.decode(encoded.bytes());
+            ForwardResponse.Completed part = (ForwardResponse.Completed) ForwardResponseCodec.decode(encoded.bytes());
             isLast = encoded.isLast();
             assertThat(part.continuation()).isEqualTo(isLast ? 0 : 9);
-            received.addAll(part.completed().commandResults());
+            received.addAll(part.commandResults());
         }
 
         assertThat(parts).isBetween(10, 20);
         assertThat(received).isEqualTo(commandResults);
-    }
-
-    /** Such a node ignores the oneof field, as here, and treats the outcome as unknown. */
-    @Test
-    void nodeThatDoesNotSupportPartsReadsNoDecisions() throws InvalidProtocolBufferException {
-        ForwardResponse part =
-                new ForwardResponse.Part(new ForwardResponse.Completed(5, List.of(standby(1, labels(1)))), 0);
-        ForwardReply reply = ForwardReply.parseFrom(ForwardResponseCodec.encode(part));
-
-        assertThat(reply.hasOutcomes()).isFalse();
-        assertThat(reply.getReplyCase().getNumber()).isGreaterThan(3);
     }
 
     @Test

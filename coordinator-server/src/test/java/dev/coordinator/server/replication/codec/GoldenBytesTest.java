@@ -148,8 +148,11 @@ final class GoldenBytesTest {
 
     @Test
     void encodingOfForwardResponsesIsUnchanged() throws IOException {
-        byte[] golden = golden("reply.hex");
+        assertThat(ForwardResponseCodec.decode(golden("reply.hex")))
+                .as("in one piece, as leaders of release 2.0.0 send it")
+                .isEqualTo(FixedValues.everyResult());
 
+        byte[] golden = golden("reply-part.hex");
         assertThat(hex(ForwardResponseCodec.encode(FixedValues.everyResult()))).isEqualTo(hex(golden));
         assertThat(ForwardResponseCodec.decode(golden)).isEqualTo(FixedValues.everyResult());
     }

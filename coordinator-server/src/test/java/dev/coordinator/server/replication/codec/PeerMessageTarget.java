@@ -52,10 +52,10 @@ public final class PeerMessageTarget implements FuzzTarget {
     private static Stream<byte[]> seeds(long seed) {
         RandomValues any = new RandomValues(seed);
         return Stream.of(
-                PeerMessageCodec.encode(new PeerMessage.Forward(any.group().commands(), true, false)),
+                PeerMessageCodec.encode(new PeerMessage.Forward(any.group().commands(), true)),
                 PeerMessageCodec.encode(new PeerMessage.Announcement(seed, List.of(any.change(new PoolName("p"))))),
                 PeerMessageCodec.encode(new PeerMessage.Fetch(seed, 1)),
                 ForwardResponseCodec.encode(new RandomCommandResults(seed).decided()),
-                ForwardResponseCodec.encode(new ForwardResponse.Part(new RandomCommandResults(seed).decided(), seed)));
+                ForwardResponseCodec.encode(new RandomCommandResults(seed).decided(seed)));
     }
 }

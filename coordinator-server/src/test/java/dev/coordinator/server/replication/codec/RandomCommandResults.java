@@ -28,9 +28,13 @@ final class RandomCommandResults {
     }
 
     ForwardResponse.Completed decided() {
+        return decided(0);
+    }
+
+    ForwardResponse.Completed decided(long continuation) {
         List<CommandResult> results = any.list(12, this::decision);
         return new ForwardResponse.Completed(
-                ImmutableLongArray.copyOf(results.stream().mapToLong(result -> any.positive())), results, false);
+                ImmutableLongArray.copyOf(results.stream().mapToLong(result -> any.positive())), results, continuation);
     }
 
     private CommandResult decision() {
