@@ -6,7 +6,6 @@ import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.CommandResult.LeaseValidity;
 import dev.coordinator.lease.LeaseState.DrainCause;
-import dev.coordinator.lease.LeaseState.LeaseGrant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -145,42 +144,36 @@ final class CheckInLeaseRules {
 
     /** Returns the vacancy if the sender may fill it: it is the designated instance, or the best in a vacant pool. */
     private Optional<LeaseState.Vacant> vacancyForSender() {
-        if (pool.leaseState() instanceof LeaseState.Designated designated) {
-            return designated.instance().equals(instance.id()) ? Optional.of(designated.vacancy()) : Optional.empty();
-        }
-        if (pool.leaseState() instanceof LeaseState.Vacant vacant) {
-            boolean best = ranking().choose().map(instance::equals).orElse(false);
-            return best ? Optional.of(vacant) : Optional.empty();
-        }
-        return Optional.empty();
+        return switch (pool.leaseState()) {
+            case LeaseState.Designated designated ->
+                designated.instance().equals(instance.id()) ? Optional.of(designated.vacancy()) : Optional.empty();
+            case LeaseState.Vacant vacant ->
+                ranking().choose().equals(Optional.of(instance)) ? Optional.of(vacant) : Optional.empty();
+            case LeaseState.Held _,
+                    LeaseState.Draining _,
+                    LeaseState.Bootstrapping _,
+                    LeaseState.Quiet _,
+                    LeaseState.Deleted _ -> Optional.empty();
+        };
     }
 
     private RoleReason reasonToStandBy() {
-        Optional<LeaseGrant> leaseGrant = pool.held().map(LeaseState.Held::grant);
-        if (leaseGrant.isPresent() && leaseGrant.get().primary().equals(instance.id())) {
+        if (pool.isPrimary(instance.id())) {
             return RoleReason.PREDECESSOR_HOLDS;
         }
         if (reportedEpoch instanceof ReportedEpoch.Claimed) {
             return RoleReason.EPOCH_ENDED;
         }
-        if (pool.leaseState() instanceof LeaseState.Bootstrapping) {
-            return RoleReason.BOOTSTRAPPING;
-        }
-        if (pool.leaseState() instanceof LeaseState.Quiet) {
-            return RoleReason.QUIET;
-        }
-        if (pool.leaseState() instanceof LeaseState.Deleted) {
-            return RoleReason.POOL_DELETED;
-        }
-        if (instance.isYielding(context.now())) {
-            return RoleReason.YIELDED;
-        }
-        if (leaseGrant.isPresent()) {
-            return RoleReason.ANOTHER_HOLDS;
-        }
-        return pool.leaseState() instanceof LeaseState.Vacant && !ranking().mayBecomePrimary(instance)
-                ? RoleReason.PAUSED
-                : RoleReason.ANOTHER_DESIGNATED;
+        return switch (pool.leaseState()) {
+            case LeaseState.Bootstrapping _ -> RoleReason.BOOTSTRAPPING;
+            case LeaseState.Quiet _ -> RoleReason.QUIET;
+            case LeaseState.Deleted _ -> RoleReason.POOL_DELETED;
+            case LeaseState.Held _, LeaseState.Draining _, LeaseState.Vacant _, LeaseState.Designated _
+            when instance.isYielding(context.now()) -> RoleReason.YIELDED;
+            case LeaseState.Held _, LeaseState.Draining _ -> RoleReason.ANOTHER_HOLDS;
+            case LeaseState.Vacant _ when !ranking().mayBecomePrimary(instance) -> RoleReason.PAUSED;
+            case LeaseState.Vacant _, LeaseState.Designated _ -> RoleReason.ANOTHER_DESIGNATED;
+        };
     }
 
     /**

@@ -179,10 +179,11 @@ final class CheckInProcessor {
 
     /** A release that names an epoch ends that epoch only. */
     private static boolean reportsStop(Command.CheckIn checkIn, LeaseEpoch held) {
-        if (checkIn.reportedEpoch() instanceof Command.ReportedEpoch.Claimed claimed) {
-            return checkIn.release() && claimed.number() == held.number();
-        }
-        return checkIn.release() || checkIn.reportedEpoch() instanceof Command.ReportedEpoch.None;
+        return switch (checkIn.reportedEpoch()) {
+            case Command.ReportedEpoch.Claimed(long number) -> checkIn.release() && number == held.number();
+            case Command.ReportedEpoch.Unspecified _ -> checkIn.release();
+            case Command.ReportedEpoch.None _ -> true;
+        };
     }
 
     private void replaceIncarnation(Pool pool, Instance instance, Command.CheckIn checkIn) {

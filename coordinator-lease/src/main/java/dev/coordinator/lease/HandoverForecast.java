@@ -39,39 +39,38 @@ public final class HandoverForecast {
 
     /** Returns the pool that a command concerns; empty if it concerns the whole cluster, or its handle is unknown. */
     public Optional<PoolName> poolOf(Command command) {
-        if (command instanceof Command.Renewal renewal) {
-            return idAllocator
-                    .instance(renewal.renewalHandle())
-                    .map(instance -> instance.pool().name());
-        }
-        if (command instanceof Command.CheckIn checkIn) {
-            return Optional.of(checkIn.pool());
-        }
-        if (command instanceof Command.Leave leave) {
-            return Optional.of(leave.pool());
-        }
-        if (command instanceof Command.SetPoolSettings settings) {
-            return Optional.of(settings.pool());
-        }
-        return command instanceof Command.Conditional conditional ? Optional.of(conditional.pool()) : Optional.empty();
+        return switch (command) {
+            case Command.Renewal renewal ->
+                idAllocator
+                        .instance(renewal.renewalHandle())
+                        .map(instance -> instance.pool().name());
+            case Command.CheckIn checkIn -> Optional.of(checkIn.pool());
+            case Command.Leave leave -> Optional.of(leave.pool());
+            case Command.SetPoolSettings settings -> Optional.of(settings.pool());
+            case Command.Conditional conditional -> Optional.of(conditional.pool());
+            case Command.ChangePolicy _, Command.RaiseRules _, Command.Barrier _ -> Optional.empty();
+        };
     }
 
     private Optional<Instance> holderThatStops(Command command) {
-        if (command instanceof Command.Leave leave) {
-            return holder(leave.pool(), leave.instance(), leave.incarnation(), leave.seq());
-        }
-        if (command instanceof Command.CheckIn checkIn) {
-            return holder(checkIn.pool(), checkIn.instance(), checkIn.incarnation(), checkIn.seq())
-                    .filter(holder -> releases(holder, checkIn)
-                            || hasStopped(holder, checkIn.reportedEpoch(), checkIn.attributes()));
-        }
-        if (command instanceof Command.Renewal renewal && renewal.reportedEpoch() instanceof ReportedEpoch.None) {
-            return idAllocator
-                    .instance(renewal.renewalHandle())
-                    .filter(sender -> sender.pool().isHeldBy(sender) && renewal.seq() > sender.seq())
-                    .filter(holder -> hasStopped(holder, renewal.reportedEpoch(), holder.attributes()));
-        }
-        return Optional.empty();
+        return switch (command) {
+            case Command.Leave leave -> holder(leave.pool(), leave.instance(), leave.incarnation(), leave.seq());
+            case Command.CheckIn checkIn ->
+                holder(checkIn.pool(), checkIn.instance(), checkIn.incarnation(), checkIn.seq())
+                        .filter(holder -> releases(holder, checkIn)
+                                || hasStopped(holder, checkIn.reportedEpoch(), checkIn.attributes()));
+            case Command.Renewal(var handle, long seq, ReportedEpoch.None none) ->
+                idAllocator
+                        .instance(handle)
+                        .filter(sender -> sender.pool().isHeldBy(sender) && seq > sender.seq())
+                        .filter(holder -> hasStopped(holder, none, holder.attributes()));
+            case Command.Renewal _,
+                    Command.SetPoolSettings _,
+                    Command.Conditional _,
+                    Command.ChangePolicy _,
+                    Command.RaiseRules _,
+                    Command.Barrier _ -> Optional.empty();
+        };
     }
 
     /** Returns the holder of the lease if it is the sender, and the request is not late. */

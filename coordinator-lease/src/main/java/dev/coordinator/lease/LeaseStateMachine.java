@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -437,41 +438,26 @@ public final class LeaseStateMachine {
         }
 
         CommandResult process(Command command) {
-            if (command instanceof Command.Renewal renewal) {
-                return checkIns.renew(renewal);
-            }
-            if (command instanceof Command.CheckIn checkIn) {
-                return checkIns.checkIn(checkIn);
-            }
-            if (command instanceof Command.Leave leave) {
-                return leaves.leave(leave);
-            }
-            if (command instanceof Command.SetPoolSettings change) {
-                return settings.apply(change);
-            }
-            if (command instanceof Command.Conditional conditional) {
-                Optional<CommandResult.Rejected> unmet = Precondition.rejectionOf(conditional, pools, context.now());
-                if (unmet.isPresent()) {
-                    return unmet.get();
+            return switch (command) {
+                case Command.Renewal renewal -> checkIns.renew(renewal);
+                case Command.CheckIn checkIn -> checkIns.checkIn(checkIn);
+                case Command.Leave leave -> leaves.leave(leave);
+                case Command.SetPoolSettings change -> settings.apply(change);
+                case Command.Operate operate -> ifPreconditionHolds(operate, () -> operate(operate));
+                case Command.UpdateCheckpoints update -> ifPreconditionHolds(update, () -> checkpoints.update(update));
+                case Command.ChangePolicy(var change, var requester) ->
+                    new PolicyProcessor(context, pools, requester).process(change);
+                case Command.RaiseRules(var to) -> {
+                    raiseRules(to);
+                    yield CommandResult.BARRIER_PASSED;
                 }
-            }
-            if (command instanceof Command.Operate operate) {
-                return operate(operate);
-            }
-            if (command instanceof Command.UpdateCheckpoints update) {
-                return checkpoints.update(update);
-            }
-            if (command instanceof Command.ChangePolicy change) {
-                return new PolicyProcessor(context, pools, change.requester()).process(change.change());
-            }
-            if (command instanceof Command.RaiseRules raise) {
-                raiseRules(raise.to());
-                return CommandResult.BARRIER_PASSED;
-            }
-            if (command instanceof Command.Barrier) {
-                return CommandResult.BARRIER_PASSED;
-            }
-            throw new IllegalStateException("no processor for " + command);
+                case Command.Barrier _ -> CommandResult.BARRIER_PASSED;
+            };
+        }
+
+        private CommandResult ifPreconditionHolds(Command.Conditional command, Supplier<CommandResult> processor) {
+            Optional<CommandResult.Rejected> unmet = Precondition.rejectionOf(command, pools, context.now());
+            return unmet.isPresent() ? unmet.get() : processor.get();
         }
 
         private void raiseRules(RulesVersion to) {

@@ -29,54 +29,33 @@ final class OperationProcessor {
     }
 
     CommandResult process(Operation operation) {
-        if (operation instanceof Operation.Delete) {
-            return delete();
-        }
-        if (pool.leaseState() instanceof LeaseState.Deleted) {
+        if (pool.leaseState() instanceof LeaseState.Deleted && !(operation instanceof Operation.Delete)) {
             return CommandResult.Rejected.poolDeleted(pool.name());
         }
-        if (operation instanceof Operation.Switchover switchover) {
-            CommandResult result = switchOver(switchover);
-            if (switchover.interruptsJobs() && result instanceof CommandResult.OperationAccepted) {
-                transitions.interruptRuns();
+        return switch (operation) {
+            case Operation.Switchover switchover -> {
+                CommandResult result = switchOver(switchover);
+                if (switchover.interruptsJobs() && result instanceof CommandResult.OperationAccepted) {
+                    transitions.interruptRuns();
+                }
+                yield result;
             }
-            return result;
-        }
-        if (operation instanceof Operation.Failover failover) {
-            return failOver(failover);
-        }
-        if (operation instanceof Operation.CallOff) {
-            return callOff();
-        }
-        if (operation instanceof Operation.Pause pause) {
-            return pause(pause);
-        }
-        if (operation instanceof Operation.Cordon cordon) {
-            return cordon(cordon);
-        }
-        if (operation instanceof Operation.Uncordon uncordon) {
-            return uncordon(uncordon);
-        }
-        if (operation instanceof Operation.Schedule schedule) {
-            return schedule(schedule);
-        }
-        if (operation instanceof Operation.Unschedule) {
-            new SwitchoverSchedule(context, pool).cancel(requester);
-            return accepted();
-        }
-        if (operation instanceof Operation.Evict evict) {
-            return evict(evict);
-        }
-        if (operation instanceof Operation.Resume) {
-            return resume();
-        }
-        if (operation instanceof Operation.HoldJobs) {
-            return new JobProcessor(context, pool).hold();
-        }
-        if (operation instanceof Operation.StopRun stop) {
-            return new JobProcessor(context, pool).stop(stop.run(), requester);
-        }
-        throw new IllegalStateException("no processor for " + operation);
+            case Operation.Failover failover -> failOver(failover);
+            case Operation.CallOff _ -> callOff();
+            case Operation.Pause pause -> pause(pause);
+            case Operation.Resume _ -> resume();
+            case Operation.Cordon cordon -> cordon(cordon);
+            case Operation.Uncordon uncordon -> uncordon(uncordon);
+            case Operation.Schedule schedule -> schedule(schedule);
+            case Operation.Unschedule _ -> {
+                new SwitchoverSchedule(context, pool).cancel(requester);
+                yield accepted();
+            }
+            case Operation.Evict evict -> evict(evict);
+            case Operation.HoldJobs _ -> new JobProcessor(context, pool).hold();
+            case Operation.StopRun(var run) -> new JobProcessor(context, pool).stop(run, requester);
+            case Operation.Delete _ -> delete();
+        };
     }
 
     /**
@@ -86,24 +65,30 @@ final class OperationProcessor {
     static Optional<InstanceId> successorAfter(Operation operation, Pool pool, ClusterTime now) {
         Ranking ranking = new Ranking(pool, now);
         Optional<InstanceId> best = ranking.bestOther().map(Instance::id);
-        if (operation instanceof Operation.Switchover switchover) {
-            return switchover.to().or(() -> eligibleTarget(pool)).or(() -> best);
+        return switch (operation) {
+            case Operation.Switchover switchover ->
+                switchover.to().or(() -> eligibleTarget(pool)).or(() -> best);
+            case Operation.Failover failover -> failover.to().or(() -> best);
+            case Operation.CallOff _ -> pool.target();
+            case Operation.Cordon cordon -> successorOfBarred(cordon.instance(), pool, ranking);
+            case Operation.Evict evict -> successorOfBarred(evict.instance(), pool, ranking);
+            case Operation.Resume _, Operation.Uncordon _ -> pool.held().isEmpty() ? best : Optional.empty();
+            case Operation.Pause _,
+                    Operation.Schedule _,
+                    Operation.Unschedule _,
+                    Operation.HoldJobs _,
+                    Operation.StopRun _,
+                    Operation.Delete _ -> Optional.empty();
+        };
+    }
+
+    private static Optional<InstanceId> successorOfBarred(InstanceId barred, Pool pool, Ranking ranking) {
+        if (!pool.isPrimary(barred)) {
+            return Optional.empty();
         }
-        if (operation instanceof Operation.Failover failover) {
-            return failover.to().or(() -> best);
-        }
-        if (operation instanceof Operation.CallOff) {
-            return pool.target();
-        }
-        if ((operation instanceof Operation.Cordon cordon && pool.isPrimary(cordon.instance()))
-                || (operation instanceof Operation.Evict evict && pool.isPrimary(evict.instance()))) {
-            return pool.target()
-                    .or(() -> pool.pause().isPresent()
-                            ? Optional.empty()
-                            : ranking.nextInLine().stream().findFirst());
-        }
-        boolean mayFillVacancy = operation instanceof Operation.Resume || operation instanceof Operation.Uncordon;
-        return mayFillVacancy && pool.held().isEmpty() ? best : Optional.empty();
+        return pool.target().isPresent() || pool.pause().isPresent()
+                ? pool.target()
+                : ranking.nextInLine().stream().findFirst();
     }
 
     private CommandResult switchOver(Operation.Switchover switchover) {
@@ -230,19 +215,14 @@ final class OperationProcessor {
     }
 
     private ClusterTime vacantSince() {
-        if (pool.leaseState() instanceof LeaseState.Vacant vacant) {
-            return vacant.since();
-        }
-        if (pool.leaseState() instanceof LeaseState.Designated designated) {
-            return designated.vacancy().since();
-        }
-        if (pool.leaseState() instanceof LeaseState.Bootstrapping boot) {
-            return boot.since();
-        }
-        if (pool.leaseState() instanceof LeaseState.Quiet) {
-            return context.now();
-        }
-        throw new IllegalStateException("no failover is defined for " + pool.leaseState());
+        return switch (pool.leaseState()) {
+            case LeaseState.Vacant vacant -> vacant.since();
+            case LeaseState.Designated designated -> designated.vacancy().since();
+            case LeaseState.Bootstrapping boot -> boot.since();
+            case LeaseState.Quiet _ -> context.now();
+            case LeaseState.Held _, LeaseState.Draining _, LeaseState.Deleted _ ->
+                throw new IllegalStateException("not vacant: " + pool.leaseState());
+        };
     }
 
     private CommandResult callOff() {

@@ -26,25 +26,15 @@ final class PolicyProcessor {
         if (!context.usesRules(RulesVersion.V5)) {
             return ClusterPolicy.NOT_FINALIZED;
         }
-        if (change instanceof PolicyChange.PreferSite prefer) {
-            return preferSite(prefer);
-        }
-        if (change instanceof PolicyChange.ClearSitePreferences clear) {
-            return setSitePreferences(clear.prefix(), preferencesOutside(clear.prefix()));
-        }
-        if (change instanceof PolicyChange.CapTtl cap) {
-            return capTtl(cap.millis());
-        }
-        if (change instanceof PolicyChange.ConfirmTtlCap confirm) {
-            return confirmTtlCap(confirm.millis());
-        }
-        if (change instanceof PolicyChange.SetStateBudget budget) {
-            return setStateBudget(budget.bytes());
-        }
-        if (change instanceof PolicyChange.AssumePredecessor) {
-            return assumePredecessor();
-        }
-        throw new IllegalStateException("no processor for " + change);
+        return switch (change) {
+            case PolicyChange.PreferSite prefer -> preferSite(prefer);
+            case PolicyChange.ClearSitePreferences(String prefix) ->
+                setSitePreferences(prefix, preferencesOutside(prefix));
+            case PolicyChange.CapTtl(long millis) -> capTtl(millis);
+            case PolicyChange.ConfirmTtlCap(long millis) -> confirmTtlCap(millis);
+            case PolicyChange.SetStateBudget(long bytes) -> setStateBudget(bytes);
+            case PolicyChange.AssumePredecessor _ -> assumePredecessor();
+        };
     }
 
     /** A clock that is centuries ahead must not use up the epochs. */

@@ -141,27 +141,18 @@ final class Pool {
 
     /** Next time at which time alone changes the state of the lease. */
     ClusterTime leaseStateDeadline() {
-        if (leaseState instanceof LeaseState.Designated designated) {
-            return instances.find(designated.instance()).map(Instance::staleAt).orElse(ClusterTime.ZERO);
-        }
-        if (leaseState instanceof LeaseState.Bootstrapping boot && settings.bootstrapWaitMillis() > 0) {
-            return boot.since().plusMillis(settings.bootstrapWaitMillis());
-        }
-        if (leaseState instanceof LeaseState.Draining draining) {
-            return ClusterTime.earlier(draining.callOffAt(), leaseDeadline());
-        }
-        if (leaseState instanceof LeaseState.Quiet quiet) {
-            return quiet.until();
-        }
-        if (leaseState instanceof LeaseState.Deleted deleted) {
-            return deleted.until();
-        }
-        if (leaseState instanceof LeaseState.Held
-                || leaseState instanceof LeaseState.Vacant
-                || leaseState instanceof LeaseState.Bootstrapping) {
-            return leaseDeadline();
-        }
-        throw new IllegalStateException("unknown case: " + leaseState);
+        return switch (leaseState) {
+            case LeaseState.Held held -> held.deadline();
+            case LeaseState.Draining draining ->
+                ClusterTime.earlier(draining.callOffAt(), draining.held().deadline());
+            case LeaseState.Designated designated ->
+                instances.find(designated.instance()).map(Instance::staleAt).orElse(ClusterTime.ZERO);
+            case LeaseState.Bootstrapping boot
+            when settings.bootstrapWaitMillis() > 0 -> boot.since().plusMillis(settings.bootstrapWaitMillis());
+            case LeaseState.Bootstrapping _, LeaseState.Vacant _ -> ClusterTime.NEVER;
+            case LeaseState.Quiet quiet -> quiet.until();
+            case LeaseState.Deleted deleted -> deleted.until();
+        };
     }
 
     /**
@@ -534,26 +525,24 @@ final class Pool {
 
     /** Next primary as selected by an operator or by an automatic move. */
     Optional<InstanceId> target() {
-        if (leaseState instanceof LeaseState.Draining draining) {
-            return draining.successor();
-        }
-        if (leaseState instanceof LeaseState.Designated designated) {
-            return designated.vacancy().target();
-        }
-        return leaseState instanceof LeaseState.Vacant vacant ? vacant.target() : Optional.empty();
+        return switch (leaseState) {
+            case LeaseState.Draining draining -> draining.successor();
+            case LeaseState.Designated designated -> designated.vacancy().target();
+            case LeaseState.Vacant vacant -> vacant.target();
+            case LeaseState.Held _, LeaseState.Bootstrapping _, LeaseState.Quiet _, LeaseState.Deleted _ ->
+                Optional.empty();
+        };
     }
 
     /** Whether an operator selected the next primary, which is valid in a paused pool too. */
     boolean isTargetChosenByOperator() {
-        Optional<Trigger> trigger = Optional.empty();
-        if (leaseState instanceof LeaseState.Draining draining) {
-            trigger = Optional.of(draining.trigger());
-        } else if (leaseState instanceof LeaseState.Designated designated) {
-            trigger = Optional.of(designated.vacancy().trigger());
-        } else if (leaseState instanceof LeaseState.Vacant vacant) {
-            trigger = Optional.of(vacant.trigger());
-        }
-        return trigger.filter(each -> !each.cause().isAutomaticMove()).isPresent();
+        return switch (leaseState) {
+            case LeaseState.Draining draining -> !draining.trigger().cause().isAutomaticMove();
+            case LeaseState.Designated designated ->
+                !designated.vacancy().trigger().cause().isAutomaticMove();
+            case LeaseState.Vacant vacant -> !vacant.trigger().cause().isAutomaticMove();
+            case LeaseState.Held _, LeaseState.Bootstrapping _, LeaseState.Quiet _, LeaseState.Deleted _ -> false;
+        };
     }
 
     /** Whether this instance holds the lease or is designated. */

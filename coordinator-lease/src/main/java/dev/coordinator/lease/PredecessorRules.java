@@ -32,12 +32,13 @@ final class PredecessorRules {
 
     /** False once an operator has skipped the wait. */
     private static boolean awaitsFirstGrant(Pool pool) {
-        LeaseState state = pool.leaseState();
-        return state instanceof LeaseState.Quiet
-                || state instanceof LeaseState.Bootstrapping
-                || (state instanceof LeaseState.Vacant vacant
-                        && (vacant.trigger().cause() == ChangeCause.FIRST
-                                || vacant.trigger().cause() == ChangeCause.RECOVERED));
+        return switch (pool.leaseState()) {
+            case LeaseState.Quiet _, LeaseState.Bootstrapping _ -> true;
+            case LeaseState.Vacant vacant ->
+                vacant.trigger().cause() == ChangeCause.FIRST
+                        || vacant.trigger().cause() == ChangeCause.RECOVERED;
+            case LeaseState.Held _, LeaseState.Draining _, LeaseState.Designated _, LeaseState.Deleted _ -> false;
+        };
     }
 
     /**

@@ -182,12 +182,15 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
     }
 
     private static Optional<LeaseGrant> grant(LeaseState leaseState) {
-        if (leaseState instanceof LeaseState.Held held) {
-            return Optional.of(held.grant());
-        }
-        return leaseState instanceof LeaseState.Draining draining
-                ? Optional.of(draining.held().grant())
-                : Optional.empty();
+        return switch (leaseState) {
+            case LeaseState.Held held -> Optional.of(held.grant());
+            case LeaseState.Draining draining -> Optional.of(draining.held().grant());
+            case LeaseState.Vacant _,
+                    LeaseState.Designated _,
+                    LeaseState.Bootstrapping _,
+                    LeaseState.Quiet _,
+                    LeaseState.Deleted _ -> Optional.empty();
+        };
     }
 
     /** Limited to avoid an overflow: a wall clock that is far off must be rejected and not cause an error. */

@@ -62,16 +62,13 @@ public final class StateSize {
     }
 
     private static Requester requesterOf(LeaseState state) {
-        if (state instanceof LeaseState.Draining draining) {
-            return draining.trigger().requester();
-        }
-        if (state instanceof LeaseState.Designated designated) {
-            return requesterOf(designated.vacancy());
-        }
-        if (state instanceof LeaseState.Quiet quiet) {
-            return quiet.trigger().requester();
-        }
-        return state instanceof LeaseState.Vacant vacant ? vacant.trigger().requester() : Requester.NONE;
+        return switch (state) {
+            case LeaseState.Draining draining -> draining.trigger().requester();
+            case LeaseState.Designated designated -> requesterOf(designated.vacancy());
+            case LeaseState.Quiet quiet -> quiet.trigger().requester();
+            case LeaseState.Vacant vacant -> vacant.trigger().requester();
+            case LeaseState.Held _, LeaseState.Bootstrapping _, LeaseState.Deleted _ -> Requester.NONE;
+        };
     }
 
     static long ofNewInstance(Command.CheckIn checkIn) {

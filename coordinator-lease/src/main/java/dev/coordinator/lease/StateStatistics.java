@@ -173,28 +173,15 @@ public final class StateStatistics {
 
     /** Returns the kind of a lease state. */
     public static PoolState state(LeaseState leaseState) {
-        if (leaseState instanceof LeaseState.Held) {
-            return PoolState.HELD;
-        }
-        if (leaseState instanceof LeaseState.Draining) {
-            return PoolState.DRAINING;
-        }
-        if (leaseState instanceof LeaseState.Designated) {
-            return PoolState.DESIGNATED;
-        }
-        if (leaseState instanceof LeaseState.Vacant) {
-            return PoolState.VACANT;
-        }
-        if (leaseState instanceof LeaseState.Bootstrapping) {
-            return PoolState.BOOTSTRAPPING;
-        }
-        if (leaseState instanceof LeaseState.Quiet) {
-            return PoolState.QUIET;
-        }
-        if (leaseState instanceof LeaseState.Deleted) {
-            return PoolState.DELETED;
-        }
-        throw new IllegalStateException("unknown lease state: " + leaseState);
+        return switch (leaseState) {
+            case LeaseState.Held _ -> PoolState.HELD;
+            case LeaseState.Draining _ -> PoolState.DRAINING;
+            case LeaseState.Designated _ -> PoolState.DESIGNATED;
+            case LeaseState.Vacant _ -> PoolState.VACANT;
+            case LeaseState.Bootstrapping _ -> PoolState.BOOTSTRAPPING;
+            case LeaseState.Quiet _ -> PoolState.QUIET;
+            case LeaseState.Deleted _ -> PoolState.DELETED;
+        };
     }
 
     private static InstanceState state(Pool pool, Instance instance) {

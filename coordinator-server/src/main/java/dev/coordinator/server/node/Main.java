@@ -41,23 +41,14 @@ public final class Main {
     }
 
     private static int statusOf(Exception failed) throws Exception {
-        if (failed instanceof ConfigurationException) {
-            return ServerExitStatus.USAGE;
-        }
-        if (failed instanceof CommandException refusal) {
-            return refusal.status();
-        }
-        if (failed instanceof RaftStartException start) {
-            return start.isDamaged() ? ServerExitStatus.DATA_REFUSED : ServerExitStatus.CANNOT_START;
-        }
-        if (failed instanceof DataDirectoryException
-                || failed instanceof BackupException
-                || failed instanceof FileSystemException) {
-            return ServerExitStatus.DATA_REFUSED;
-        }
-        if (failed instanceof IOException) {
-            return ServerExitStatus.CANNOT_START;
-        }
-        throw failed;
+        return switch (failed) {
+            case ConfigurationException _ -> ServerExitStatus.USAGE;
+            case CommandException refusal -> refusal.status();
+            case RaftStartException start ->
+                start.isDamaged() ? ServerExitStatus.DATA_REFUSED : ServerExitStatus.CANNOT_START;
+            case DataDirectoryException _, BackupException _, FileSystemException _ -> ServerExitStatus.DATA_REFUSED;
+            case IOException _ -> ServerExitStatus.CANNOT_START;
+            default -> throw failed;
+        };
     }
 }

@@ -62,27 +62,21 @@ public record AdmissionPolicy(int commands, long bytes) {
      * fuller.
      */
     public static int maxFillPercent(Command command) {
-        if (command instanceof Command.Barrier) {
-            return 50;
-        }
-        if (command instanceof Command.CheckIn checkIn) {
-            return checkIn.reportedEpoch() instanceof ReportedEpoch.Claimed
-                            || checkIn.release()
-                            || checkIn.write().isPresent()
-                    ? 100
-                    : 75;
-        }
-        if (command instanceof Command.Renewal renewal) {
-            return renewal.reportedEpoch() instanceof ReportedEpoch.Claimed ? 100 : 90;
-        }
-        if (command instanceof Command.Leave
-                || command instanceof Command.Operate
-                || command instanceof Command.SetPoolSettings
-                || command instanceof Command.UpdateCheckpoints
-                || command instanceof Command.ChangePolicy
-                || command instanceof Command.RaiseRules) {
-            return 100;
-        }
-        throw new IllegalStateException("unknown command " + command);
+        return switch (command) {
+            case Command.Barrier _ -> 50;
+            case Command.CheckIn checkIn ->
+                checkIn.reportedEpoch() instanceof ReportedEpoch.Claimed
+                                || checkIn.release()
+                                || checkIn.write().isPresent()
+                        ? 100
+                        : 75;
+            case Command.Renewal renewal -> renewal.reportedEpoch() instanceof ReportedEpoch.Claimed ? 100 : 90;
+            case Command.Leave _,
+                    Command.Operate _,
+                    Command.SetPoolSettings _,
+                    Command.UpdateCheckpoints _,
+                    Command.ChangePolicy _,
+                    Command.RaiseRules _ -> 100;
+        };
     }
 }

@@ -637,22 +637,28 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         if (!(leaderRoute instanceof LeaderRoute.Local)) {
             updateRoute();
         }
-        if (leaderRoute instanceof LeaderRoute.Local local) {
-            while (log != null
-                    && (commandQueue.isReady() || heldHandovers.hasDue())
-                    && local.routeState().hasFewerThan(window)) {
-                List<PendingCommand> commands = takeBatchForLog();
-                if (!commands.isEmpty()) {
-                    appendBatch(local, commands, SystemUpdates.NONE);
+        switch (leaderRoute) {
+            case LeaderRoute.Local local -> {
+                while (log != null
+                        && (commandQueue.isReady() || heldHandovers.hasDue())
+                        && local.routeState().hasFewerThan(window)) {
+                    List<PendingCommand> commands = takeBatchForLog();
+                    if (!commands.isEmpty()) {
+                        appendBatch(local, commands, SystemUpdates.NONE);
+                    }
                 }
             }
-        } else if (leaderRoute instanceof LeaderRoute.Remote remote) {
-            while (commandQueue.isReady() && remote.routeState().hasFewerThan(window)) {
-                forward(remote);
+            case LeaderRoute.Remote remote -> {
+                while (commandQueue.isReady() && remote.routeState().hasFewerThan(window)) {
+                    forward(remote);
+                }
             }
-        } else if (commandQueue.isReady()) {
-            List<PendingCommand> unroutable = commandQueue.takeAll();
-            callbackExecutor.execute(() -> failNoLeader(unroutable));
+            case LeaderRoute.NoLeader _ -> {
+                if (commandQueue.isReady()) {
+                    List<PendingCommand> unroutable = commandQueue.takeAll();
+                    callbackExecutor.execute(() -> failNoLeader(unroutable));
+                }
+            }
         }
     }
 
@@ -770,9 +776,11 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
      * again does respond.
      */
     private boolean isReplaced(NodeId leader) {
-        return leaderRoute instanceof LeaderRoute.Local
-                || (leaderRoute instanceof LeaderRoute.Remote remote
-                        && !remote.leader().equals(leader));
+        return switch (leaderRoute) {
+            case LeaderRoute.Local _ -> true;
+            case LeaderRoute.Remote remote -> !remote.leader().equals(leader);
+            case LeaderRoute.NoLeader _ -> false;
+        };
     }
 
     /**

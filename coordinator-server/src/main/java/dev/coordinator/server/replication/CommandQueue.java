@@ -290,12 +290,20 @@ final class CommandQueue {
         }
 
         private static int estimateSize(Command command) {
-            if (command instanceof Command.UpdateCheckpoints update) {
-                return 64 + estimateSize(update.values());
-            }
-            if (!(command instanceof Command.CheckIn checkIn)) {
-                return 24;
-            }
+            return switch (command) {
+                case Command.CheckIn checkIn -> estimateSize(checkIn);
+                case Command.UpdateCheckpoints update -> 64 + estimateSize(update.values());
+                case Command.Renewal _,
+                        Command.Leave _,
+                        Command.Barrier _,
+                        Command.Operate _,
+                        Command.SetPoolSettings _,
+                        Command.ChangePolicy _,
+                        Command.RaiseRules _ -> 24;
+            };
+        }
+
+        private static int estimateSize(Command.CheckIn checkIn) {
             int labels = checkIn.attributes().labels().entrySet().stream()
                     .mapToInt(
                             label -> label.getKey().length() + label.getValue().length() + 6)

@@ -68,19 +68,18 @@ final class PeerMessageHandler {
             response.send(ForwardResponseCodec.encode(new ForwardResponse.Overloaded()));
             return;
         }
-        if (message instanceof PeerMessage.Forward forward) {
-            appendForwarded(forward, response);
-        } else if (message instanceof PeerMessage.Fetch fetch) {
-            sendNextPart(fetch, response);
-        } else if (message instanceof PeerMessage.Announcement announcement) {
-            commandPipeline.announced(announcement.changes());
-            listener.announced(announcement.logIndex(), announcement.changes());
-            response.send(EMPTY_RESPONSE);
-        } else if (message instanceof PeerMessage.ProposeKey proposeKey) {
-            commandPipeline.proposeKeyUpdate(new KeyUpdate.Proposed(proposeKey.key()), UpdateCallback.IGNORED);
-            response.send(EMPTY_RESPONSE);
-        } else {
-            throw new IllegalStateException("no handler for " + message);
+        switch (message) {
+            case PeerMessage.Forward forward -> appendForwarded(forward, response);
+            case PeerMessage.Fetch fetch -> sendNextPart(fetch, response);
+            case PeerMessage.Announcement announcement -> {
+                commandPipeline.announced(announcement.changes());
+                listener.announced(announcement.logIndex(), announcement.changes());
+                response.send(EMPTY_RESPONSE);
+            }
+            case PeerMessage.ProposeKey proposeKey -> {
+                commandPipeline.proposeKeyUpdate(new KeyUpdate.Proposed(proposeKey.key()), UpdateCallback.IGNORED);
+                response.send(EMPTY_RESPONSE);
+            }
         }
     }
 

@@ -166,16 +166,15 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             reject(request, error.get());
             return;
         }
-        Validated<? extends Command> validated =
-                services.commands().checkRate(quotaKey, services.parser().parse(request));
-        if (validated instanceof Validated.Invalid<? extends Command> invalid) {
-            requestFinished(id);
-            sendError(id, invalid.status());
-        } else if (validated instanceof Validated.Valid<? extends Command> valid) {
-            Duration timeout = Duration.ofMillis(Integer.toUnsignedLong(request.getTimeoutMs()));
-            submit(id, valid.value(), timeout, services.tokenIssuer().tokenRequest(request));
-        } else {
-            throw new IllegalStateException("unknown result " + validated);
+        switch (services.commands().checkRate(quotaKey, services.parser().parse(request))) {
+            case Validated.Invalid(Status status) -> {
+                requestFinished(id);
+                sendError(id, status);
+            }
+            case Validated.Valid(Command command) -> {
+                Duration timeout = Duration.ofMillis(Integer.toUnsignedLong(request.getTimeoutMs()));
+                submit(id, command, timeout, services.tokenIssuer().tokenRequest(request));
+            }
         }
     }
 

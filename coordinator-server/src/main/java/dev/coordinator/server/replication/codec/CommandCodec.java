@@ -52,24 +52,17 @@ final class CommandCodec {
 
     private static Run encodeOne(Command command) {
         Run.Builder run = Run.newBuilder();
-        if (command instanceof Command.CheckIn checkIn) {
-            run.setCheckIn(encodeCheckIn(checkIn));
-        } else if (command instanceof Command.Leave leave) {
-            run.setLeave(encodeLeave(leave));
-        } else if (command instanceof Command.SetPoolSettings set) {
-            run.setSetPoolSettings(encodeSet(set));
-        } else if (command instanceof Command.Operate operate) {
-            run.setOperate(OperationCodec.encode(operate));
-        } else if (command instanceof Command.UpdateCheckpoints update) {
-            run.setUpdateCheckpoints(CheckpointCodec.encode(update));
-        } else if (command instanceof Command.ChangePolicy change) {
-            run.setChangePolicy(PolicyCodec.encode(change));
-        } else if (command instanceof Command.Barrier) {
-            run.setBarrier(Barrier.getDefaultInstance());
-        } else if (command instanceof Command.RaiseRules raise) {
-            run.setRaiseRules(RaiseRules.newBuilder().setVersion(raise.to().number()));
-        } else {
-            throw new IllegalStateException("no encoding for " + command);
+        switch (command) {
+            case Command.Renewal _ -> throw new IllegalArgumentException("a renewal belongs into a run of renewals");
+            case Command.CheckIn checkIn -> run.setCheckIn(encodeCheckIn(checkIn));
+            case Command.Leave leave -> run.setLeave(encodeLeave(leave));
+            case Command.SetPoolSettings set -> run.setSetPoolSettings(encodeSet(set));
+            case Command.Operate operate -> run.setOperate(OperationCodec.encode(operate));
+            case Command.UpdateCheckpoints update -> run.setUpdateCheckpoints(CheckpointCodec.encode(update));
+            case Command.ChangePolicy change -> run.setChangePolicy(PolicyCodec.encode(change));
+            case Command.Barrier _ -> run.setBarrier(Barrier.getDefaultInstance());
+            case Command.RaiseRules raise ->
+                run.setRaiseRules(RaiseRules.newBuilder().setVersion(raise.to().number()));
         }
         return run.build();
     }
@@ -202,16 +195,11 @@ final class CommandCodec {
     }
 
     private static long epochPlusOne(ReportedEpoch reportedEpoch) {
-        if (reportedEpoch instanceof ReportedEpoch.Claimed claimed) {
-            return claimed.number() + 1;
-        }
-        if (reportedEpoch instanceof ReportedEpoch.None) {
-            return 1;
-        }
-        if (reportedEpoch instanceof ReportedEpoch.Unspecified) {
-            return 0;
-        }
-        throw new IllegalStateException("unknown case: " + reportedEpoch);
+        return switch (reportedEpoch) {
+            case ReportedEpoch.Claimed(long number) -> number + 1;
+            case ReportedEpoch.None _ -> 1;
+            case ReportedEpoch.Unspecified _ -> 0;
+        };
     }
 
     private static ReportedEpoch reportedEpoch(long plusOne) {
@@ -232,51 +220,48 @@ final class CommandCodec {
         }
 
         private static void encode(Operation operation, Operate.Builder out) {
-            if (operation instanceof Operation.Switchover switchover) {
-                out.setSwitchover(Operate.Switchover.newBuilder()
-                        .setTo(CodecSupport.idText(switchover.to()))
-                        .setInterruptJobs(switchover.interruptsJobs()));
-            } else if (operation instanceof Operation.Failover failover) {
-                Operate.Failover.Builder moved = Operate.Failover.newBuilder()
-                        .setTo(CodecSupport.idText(failover.to()))
-                        .setUnsafeNow(failover.unsafeNow());
-                failover.from().ifPresent(moved::setFromEpoch);
-                out.setFailover(moved);
-            } else if (operation instanceof Operation.CallOff) {
-                out.setCallOff(Operate.CallOff.getDefaultInstance());
-            } else if (operation instanceof Operation.Pause pause) {
-                Operate.Pause.Builder paused = Operate.Pause.newBuilder();
-                pause.forMillis().ifPresent(paused::setForMs);
-                out.setPause(paused);
-            } else if (operation instanceof Operation.Resume) {
-                out.setResume(Operate.Resume.getDefaultInstance());
-            } else if (operation instanceof Operation.Cordon cordon) {
-                Operate.Cordon.Builder cordoned = Operate.Cordon.newBuilder()
-                        .setInstanceId(cordon.instance().value());
-                cordon.forMillis().ifPresent(cordoned::setForMs);
-                out.setCordon(cordoned);
-            } else if (operation instanceof Operation.Uncordon uncordon) {
-                out.setUncordon(Operate.Uncordon.newBuilder()
-                        .setInstanceId(uncordon.instance().value()));
-            } else if (operation instanceof Operation.Schedule schedule) {
-                out.setSchedule(Operate.Schedule.newBuilder()
-                        .setTo(CodecSupport.idText(schedule.to()))
-                        .setAtWallMs(schedule.atWallMillis()));
-            } else if (operation instanceof Operation.Unschedule) {
-                out.setUnschedule(Operate.Unschedule.getDefaultInstance());
-            } else if (operation instanceof Operation.Evict evict) {
-                Operate.Evict.Builder evicted = Operate.Evict.newBuilder()
-                        .setInstanceId(evict.instance().value());
-                evict.incarnation().ifPresent(each -> evicted.setIncarnation(each.bits()));
-                out.setEvict(evicted);
-            } else if (operation instanceof Operation.HoldJobs) {
-                out.setHoldJobs(Operate.HoldJobs.getDefaultInstance());
-            } else if (operation instanceof Operation.StopRun stop) {
-                out.setStopRun(JobCodec.encode(stop.run()));
-            } else if (operation instanceof Operation.Delete) {
-                out.setDelete(Operate.Delete.getDefaultInstance());
-            } else {
-                throw new IllegalStateException("no encoding for " + operation);
+            switch (operation) {
+                case Operation.Switchover switchover ->
+                    out.setSwitchover(Operate.Switchover.newBuilder()
+                            .setTo(CodecSupport.idText(switchover.to()))
+                            .setInterruptJobs(switchover.interruptsJobs()));
+                case Operation.Failover failover -> {
+                    Operate.Failover.Builder moved = Operate.Failover.newBuilder()
+                            .setTo(CodecSupport.idText(failover.to()))
+                            .setUnsafeNow(failover.unsafeNow());
+                    failover.from().ifPresent(moved::setFromEpoch);
+                    out.setFailover(moved);
+                }
+                case Operation.CallOff _ -> out.setCallOff(Operate.CallOff.getDefaultInstance());
+                case Operation.Pause pause -> {
+                    Operate.Pause.Builder paused = Operate.Pause.newBuilder();
+                    pause.forMillis().ifPresent(paused::setForMs);
+                    out.setPause(paused);
+                }
+                case Operation.Resume _ -> out.setResume(Operate.Resume.getDefaultInstance());
+                case Operation.Cordon cordon -> {
+                    Operate.Cordon.Builder cordoned = Operate.Cordon.newBuilder()
+                            .setInstanceId(cordon.instance().value());
+                    cordon.forMillis().ifPresent(cordoned::setForMs);
+                    out.setCordon(cordoned);
+                }
+                case Operation.Uncordon uncordon ->
+                    out.setUncordon(Operate.Uncordon.newBuilder()
+                            .setInstanceId(uncordon.instance().value()));
+                case Operation.Schedule schedule ->
+                    out.setSchedule(Operate.Schedule.newBuilder()
+                            .setTo(CodecSupport.idText(schedule.to()))
+                            .setAtWallMs(schedule.atWallMillis()));
+                case Operation.Unschedule _ -> out.setUnschedule(Operate.Unschedule.getDefaultInstance());
+                case Operation.Evict evict -> {
+                    Operate.Evict.Builder evicted = Operate.Evict.newBuilder()
+                            .setInstanceId(evict.instance().value());
+                    evict.incarnation().ifPresent(each -> evicted.setIncarnation(each.bits()));
+                    out.setEvict(evicted);
+                }
+                case Operation.HoldJobs _ -> out.setHoldJobs(Operate.HoldJobs.getDefaultInstance());
+                case Operation.StopRun stop -> out.setStopRun(JobCodec.encode(stop.run()));
+                case Operation.Delete _ -> out.setDelete(Operate.Delete.getDefaultInstance());
             }
         }
 

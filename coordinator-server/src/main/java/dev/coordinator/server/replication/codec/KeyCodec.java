@@ -18,12 +18,9 @@ final class KeyCodec {
 
     static void encode(KeyUpdate update, Entry.Builder out) {
         dev.coordinator.journal.v1.KeyNews.Builder keys = out.getKeysBuilder();
-        if (update instanceof KeyUpdate.Proposed proposed) {
-            keys.setOffered(encode(proposed.key()));
-        } else if (update instanceof KeyUpdate.Rotation rotation) {
-            keys.getRotationBuilder().setRevoke(rotation.revoke());
-        } else {
-            throw new IllegalStateException("unknown case: " + update);
+        switch (update) {
+            case KeyUpdate.Proposed proposed -> keys.setOffered(encode(proposed.key()));
+            case KeyUpdate.Rotation rotation -> keys.getRotationBuilder().setRevoke(rotation.revoke());
         }
     }
 

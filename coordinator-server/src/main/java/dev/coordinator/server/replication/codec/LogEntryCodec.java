@@ -59,39 +59,38 @@ public final class LogEntryCodec {
      * @throws IllegalArgumentException with the name of the offending text
      */
     public static void requireEncodable(Command command) {
-        if (command instanceof Command.Renewal
-                || command instanceof Command.Barrier
-                || command instanceof Command.RaiseRules) {
-            return; // They contain no free text.
-        }
-        if (command instanceof Command.CheckIn checkIn) {
-            if (!InstanceCodec.isEncodable(checkIn.attributes())) {
-                throw notEncodable("the address, a reason or a label of instance " + checkIn.instance());
+
+        switch (command) {
+            case Command.Renewal _, Command.Barrier _, Command.RaiseRules _ -> {
+                // They contain no free text.
             }
-            if (checkIn.write().isPresent()
-                    && !CodecSupport.isWellFormed(checkIn.write().get().values())) {
-                throw notEncodable("a checkpoint of pool " + checkIn.pool());
+            case Command.CheckIn checkIn -> {
+                if (!InstanceCodec.isEncodable(checkIn.attributes())) {
+                    throw notEncodable("the address, a reason or a label of instance " + checkIn.instance());
+                }
+                if (checkIn.write().isPresent()
+                        && !CodecSupport.isWellFormed(checkIn.write().get().values())) {
+                    throw notEncodable("a checkpoint of pool " + checkIn.pool());
+                }
+                if (!checkIn.jobs().isEmpty() && !JobCodec.isEncodable(checkIn.jobs())) {
+                    throw notEncodable("the report about the jobs of instance " + checkIn.instance());
+                }
             }
-            if (!checkIn.jobs().isEmpty() && !JobCodec.isEncodable(checkIn.jobs())) {
-                throw notEncodable("the report about the jobs of instance " + checkIn.instance());
+            case Command.Leave leave -> {
+                if (!leave.failure().stream().allMatch(failure -> CodecSupport.isWellFormed(failure.reason()))) {
+                    throw notEncodable("the failure of instance " + leave.instance());
+                }
             }
-        } else if (command instanceof Command.Leave leave) {
-            if (!leave.failure().stream().allMatch(failure -> CodecSupport.isWellFormed(failure.reason()))) {
-                throw notEncodable("the failure of instance " + leave.instance());
+            case Command.UpdateCheckpoints update -> {
+                requireEncodable(update.requester(), "the checkpoints of pool " + update.pool());
+                if (!CodecSupport.isWellFormed(update.values())) {
+                    throw notEncodable("a checkpoint of pool " + update.pool());
+                }
             }
-        } else if (command instanceof Command.UpdateCheckpoints update) {
-            requireEncodable(update.requester(), "the checkpoints of pool " + update.pool());
-            if (!CodecSupport.isWellFormed(update.values())) {
-                throw notEncodable("a checkpoint of pool " + update.pool());
-            }
-        } else if (command instanceof Command.SetPoolSettings set) {
-            requireEncodable(set.requester(), "the settings of pool " + set.pool());
-        } else if (command instanceof Command.ChangePolicy change) {
-            requireEncodable(change.requester(), "a change of the policy");
-        } else if (command instanceof Command.Operate operate) {
-            requireEncodable(operate.requester(), "an operation on pool " + operate.pool());
-        } else {
-            throw new IllegalStateException("unknown command " + command);
+            case Command.SetPoolSettings set -> requireEncodable(set.requester(), "the settings of pool " + set.pool());
+            case Command.ChangePolicy change -> requireEncodable(change.requester(), "a change of the policy");
+            case Command.Operate operate ->
+                requireEncodable(operate.requester(), "an operation on pool " + operate.pool());
         }
     }
 

@@ -17,21 +17,18 @@ public final class PeerMessageCodec {
     public static byte[] encode(PeerMessage message) {
         dev.coordinator.journal.v1.PeerMessage.Builder out =
                 dev.coordinator.journal.v1.PeerMessage.newBuilder().setFormat(LogEntryCodec.FORMAT);
-        if (message instanceof PeerMessage.Forward forward) {
-            out.setForward(Forward.newBuilder()
-                    .addAllRuns(CommandCodec.encode(forward.commands()))
-                    .setUnhurried(!forward.urgent())
-                    .setAcceptsParts(true));
-        } else if (message instanceof PeerMessage.Announcement announcement) {
-            out.setAnnouncement(encode(announcement));
-        } else if (message instanceof PeerMessage.ProposeKey proposeKey) {
-            out.setOfferedKey(KeyCodec.encode(proposeKey.key()));
-        } else if (message instanceof PeerMessage.Fetch fetch) {
-            out.setFetchOutcomes(FetchOutcomes.newBuilder()
-                    .setContinuation(fetch.continuation())
-                    .setReceived(fetch.received()));
-        } else {
-            throw new IllegalStateException("no encoding for " + message);
+        switch (message) {
+            case PeerMessage.Forward forward ->
+                out.setForward(Forward.newBuilder()
+                        .addAllRuns(CommandCodec.encode(forward.commands()))
+                        .setUnhurried(!forward.urgent())
+                        .setAcceptsParts(true));
+            case PeerMessage.Announcement announcement -> out.setAnnouncement(encode(announcement));
+            case PeerMessage.ProposeKey proposeKey -> out.setOfferedKey(KeyCodec.encode(proposeKey.key()));
+            case PeerMessage.Fetch fetch ->
+                out.setFetchOutcomes(FetchOutcomes.newBuilder()
+                        .setContinuation(fetch.continuation())
+                        .setReceived(fetch.received()));
         }
         return out.build().toByteArray();
     }

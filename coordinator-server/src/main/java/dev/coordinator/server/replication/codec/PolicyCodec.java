@@ -21,23 +21,16 @@ final class PolicyCodec {
     static ChangePolicy encode(Command.ChangePolicy command) {
         ChangePolicy.Builder out = ChangePolicy.newBuilder();
         OperatorActionCodec.encode(command.requester(), out::setActor);
-        PolicyChange change = command.change();
-        if (change instanceof PolicyChange.PreferSite prefer) {
-            out.setPreferSite(ChangePolicy.PreferSite.newBuilder()
-                    .setPrefix(prefer.prefix())
-                    .setSite(prefer.site()));
-        } else if (change instanceof PolicyChange.ClearSitePreferences clear) {
-            out.setClearSitePrefix(clear.prefix());
-        } else if (change instanceof PolicyChange.CapTtl cap) {
-            out.setCapTtlMs(cap.millis());
-        } else if (change instanceof PolicyChange.AssumePredecessor) {
-            out.setAssumePredecessor(true);
-        } else if (change instanceof PolicyChange.ConfirmTtlCap confirm) {
-            out.setConfirmTtlCapMs(confirm.millis());
-        } else if (change instanceof PolicyChange.SetStateBudget budget) {
-            out.setStateBudgetBytes(budget.bytes());
-        } else {
-            throw new IllegalStateException("no encoding for " + change);
+        switch (command.change()) {
+            case PolicyChange.PreferSite prefer ->
+                out.setPreferSite(ChangePolicy.PreferSite.newBuilder()
+                        .setPrefix(prefer.prefix())
+                        .setSite(prefer.site()));
+            case PolicyChange.ClearSitePreferences clear -> out.setClearSitePrefix(clear.prefix());
+            case PolicyChange.CapTtl cap -> out.setCapTtlMs(cap.millis());
+            case PolicyChange.AssumePredecessor _ -> out.setAssumePredecessor(true);
+            case PolicyChange.ConfirmTtlCap confirm -> out.setConfirmTtlCapMs(confirm.millis());
+            case PolicyChange.SetStateBudget budget -> out.setStateBudgetBytes(budget.bytes());
         }
         return out.build();
     }

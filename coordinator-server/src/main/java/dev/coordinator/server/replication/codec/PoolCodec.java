@@ -129,30 +129,26 @@ final class PoolCodec {
         private LeaseStateCodec() {}
 
         static void encode(LeaseState leaseState, PoolState.Builder out) {
-            if (leaseState instanceof LeaseState.Bootstrapping boot) {
-                out.setBootstrapping(
-                        Bootstrapping.newBuilder().setSinceMs(boot.since().millis()));
-            } else if (leaseState instanceof LeaseState.Vacant vacant) {
-                out.setVacant(encode(vacant));
-            } else if (leaseState instanceof LeaseState.Designated designated) {
-                out.setDesignated(Designated.newBuilder()
-                        .setInstanceId(designated.instance().value())
-                        .setIncarnation(designated.incarnation().bits())
-                        .setVacancy(encode(designated.vacancy())));
-            } else if (leaseState instanceof LeaseState.Held held) {
-                out.setHeld(encode(held));
-            } else if (leaseState instanceof LeaseState.Draining draining) {
-                out.setDraining(encode(draining));
-            } else if (leaseState instanceof LeaseState.Quiet quiet) {
-                out.setQuiet(Quiet.newBuilder()
-                        .setUntilMs(quiet.until().millis())
-                        .setTrigger(ChangeCodec.encode(quiet.trigger())));
-            } else if (leaseState instanceof LeaseState.Deleted deleted) {
-                out.setDeleted(Deleted.newBuilder()
-                        .setReign(encode(deleted.grant()))
-                        .setUntilMs(deleted.until().millis()));
-            } else {
-                throw new IllegalStateException("no encoding for " + leaseState);
+            switch (leaseState) {
+                case LeaseState.Bootstrapping boot ->
+                    out.setBootstrapping(
+                            Bootstrapping.newBuilder().setSinceMs(boot.since().millis()));
+                case LeaseState.Vacant vacant -> out.setVacant(encode(vacant));
+                case LeaseState.Designated designated ->
+                    out.setDesignated(Designated.newBuilder()
+                            .setInstanceId(designated.instance().value())
+                            .setIncarnation(designated.incarnation().bits())
+                            .setVacancy(encode(designated.vacancy())));
+                case LeaseState.Held held -> out.setHeld(encode(held));
+                case LeaseState.Draining draining -> out.setDraining(encode(draining));
+                case LeaseState.Quiet quiet ->
+                    out.setQuiet(Quiet.newBuilder()
+                            .setUntilMs(quiet.until().millis())
+                            .setTrigger(ChangeCodec.encode(quiet.trigger())));
+                case LeaseState.Deleted deleted ->
+                    out.setDeleted(Deleted.newBuilder()
+                            .setReign(encode(deleted.grant()))
+                            .setUntilMs(deleted.until().millis()));
             }
         }
 
