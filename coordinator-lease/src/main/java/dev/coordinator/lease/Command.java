@@ -110,79 +110,33 @@ public sealed interface Command {
         }
 
         public CheckIn withAccount(int newAccount) {
-            return new CheckIn(
-                    pool,
-                    instance,
-                    incarnation,
-                    supersedes,
-                    nonce,
-                    seq,
-                    attributes,
-                    reportedEpoch,
-                    release,
-                    mayCreatePool,
-                    write,
-                    defaultTtlMillis,
-                    jobs,
-                    newAccount);
+            return with(attributes, write, defaultTtlMillis, jobs, newAccount);
         }
 
         public CheckIn withJobs(ReportedJobs newJobs) {
-            return new CheckIn(
-                    pool,
-                    instance,
-                    incarnation,
-                    supersedes,
-                    nonce,
-                    seq,
-                    attributes,
-                    reportedEpoch,
-                    release,
-                    mayCreatePool,
-                    write,
-                    defaultTtlMillis,
-                    newJobs,
-                    account);
+            return with(attributes, write, defaultTtlMillis, newJobs, account);
         }
 
         public CheckIn withWrite(Optional<CheckpointWrite> newWrite) {
-            return new CheckIn(
-                    pool,
-                    instance,
-                    incarnation,
-                    supersedes,
-                    nonce,
-                    seq,
-                    attributes,
-                    reportedEpoch,
-                    release,
-                    mayCreatePool,
-                    newWrite,
-                    defaultTtlMillis,
-                    jobs,
-                    account);
+            return with(attributes, newWrite, defaultTtlMillis, jobs, account);
         }
 
         CheckIn withoutWork() {
-            return new CheckIn(
-                    pool,
-                    instance,
-                    incarnation,
-                    supersedes,
-                    nonce,
-                    seq,
-                    attributes.withWork(WorkFacts.NONE),
-                    reportedEpoch,
-                    release,
-                    mayCreatePool,
-                    write,
-                    defaultTtlMillis,
-                    jobs,
-                    account);
+            return with(attributes.withWork(WorkFacts.NONE), write, defaultTtlMillis, jobs, account);
         }
 
         /** The same check-in with another stated lease and another default; 0 for none. */
         public CheckIn withLeaseTtl(long statedMillis, long defaultMillis) {
+            return with(attributes.withLeaseTtl(statedMillis), write, defaultMillis, jobs, account);
+        }
+
+        /** The sender, and what it requests about the lease, never change on the way to the log. */
+        private CheckIn with(
+                InstanceAttributes attributes,
+                Optional<CheckpointWrite> write,
+                long defaultTtlMillis,
+                ReportedJobs jobs,
+                int account) {
             return new CheckIn(
                     pool,
                     instance,
@@ -190,12 +144,12 @@ public sealed interface Command {
                     supersedes,
                     nonce,
                     seq,
-                    attributes.withLeaseTtl(statedMillis),
+                    attributes,
                     reportedEpoch,
                     release,
                     mayCreatePool,
                     write,
-                    defaultMillis,
+                    defaultTtlMillis,
                     jobs,
                     account);
         }

@@ -14,29 +14,14 @@ import java.util.function.Predicate;
 
 /**
  * Forecast of a failover: simulates the failure of the primary on a copy of the pool. The pool itself does not change.
+ *
+ * @param wallMillis wall clock at {@code now}, which is assumed to advance like cluster time
+ * @param rules rules currently in use
  */
-final class FailoverForecast {
+record FailoverForecast(Pool pool, ClusterTime now, long wallMillis, RulesVersion rules) {
 
     /** Maximum time between ticks while a deadline is pending. The next instances in line check in at the deadline. */
     private static final long TICK_MILLIS = 1000;
-
-    private final Pool pool;
-    private final ClusterTime now;
-    private final long wallMillis;
-    private final RulesVersion rules;
-
-    /**
-     * Creates the forecast.
-     *
-     * @param wallMillis wall clock at {@code now}, which is assumed to advance like cluster time
-     * @param rules rules currently in use
-     */
-    FailoverForecast(Pool pool, ClusterTime now, long wallMillis, RulesVersion rules) {
-        this.pool = pool;
-        this.now = now;
-        this.wallMillis = wallMillis;
-        this.rules = rules;
-    }
 
     Explanation explain() {
         FailoverSimulation failoverSimulation = simulate();

@@ -19,20 +19,12 @@ import java.util.OptionalLong;
  * Processor of what instances report about their scheduled jobs, and of the requests to hold or stop runs. It never
  * changes a lease. Before version 5 of the rules it stores nothing.
  */
-final class JobProcessor {
+record JobProcessor(ApplyContext context, Pool pool) {
 
     /** A drain repeats its hold. If the drain is killed, the jobs continue after this time. */
     static final long HOLD_MILLIS = 20_000;
 
     private static final int MAX_STOPS = 16;
-
-    private final ApplyContext context;
-    private final Pool pool;
-
-    JobProcessor(ApplyContext context, Pool pool) {
-        this.context = context;
-        this.pool = pool;
-    }
 
     /** Stores the report of the current incarnation. Must be called before its check-in can end the lease. */
     void report(Instance instance, ReportedJobs received) {

@@ -10,15 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Transitions of the lease of one pool. All changes of {@link LeaseState} are made here or by an operation. */
-final class LeaseTransitions {
-
-    private final ApplyContext context;
-    private final Pool pool;
-
-    LeaseTransitions(ApplyContext context, Pool pool) {
-        this.context = context;
-        this.pool = pool;
-    }
+record LeaseTransitions(ApplyContext context, Pool pool) {
 
     /** Applies all passed deadlines: of instances, leases, pauses, cordons and designations. */
     void applyDue() {

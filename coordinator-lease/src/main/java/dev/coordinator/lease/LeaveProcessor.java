@@ -9,17 +9,7 @@ import java.util.Optional;
  * Processor of leave requests: ends one incarnation of an instance, and the lease that it holds. The report that a
  * process has died does the same, but counts as a loss of the instance.
  */
-final class LeaveProcessor {
-
-    private final ApplyContext context;
-    private final Pools pools;
-    private final IdAllocator idAllocator;
-
-    LeaveProcessor(ApplyContext context, Pools pools) {
-        this.context = context;
-        this.pools = pools;
-        this.idAllocator = context.idAllocator();
-    }
+record LeaveProcessor(ApplyContext context, Pools pools) {
 
     CommandResult leave(Command.Leave leave) {
         Optional<Pool> known = pools.find(leave.pool());
@@ -78,7 +68,7 @@ final class LeaveProcessor {
 
     private CommandResult endIncarnation(Pool pool, Instance instance, Command.Leave leave) {
         instance.setSeq(leave.seq());
-        idAllocator.revokeHandle(instance);
+        context.idAllocator().revokeHandle(instance);
         if (isDeath(leave)) {
             instance.die(context.now());
         } else {

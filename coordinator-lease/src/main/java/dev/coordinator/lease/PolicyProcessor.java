@@ -10,17 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Processor of changes to the {@link ClusterPolicy}. They are rare, and each visits all pools that it concerns. */
-final class PolicyProcessor {
-
-    private final ApplyContext context;
-    private final Pools pools;
-    private final Requester requester;
-
-    PolicyProcessor(ApplyContext context, Pools pools, Requester requester) {
-        this.context = context;
-        this.pools = pools;
-        this.requester = requester;
-    }
+record PolicyProcessor(ApplyContext context, Pools pools, Requester requester) {
 
     CommandResult process(PolicyChange change) {
         if (!context.usesRules(RulesVersion.V5)) {

@@ -9,15 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Processor of changes to the settings of a pool, which it creates if there is none. */
-final class SettingsProcessor {
-
-    private final ApplyContext context;
-    private final Pools pools;
-
-    SettingsProcessor(ApplyContext context, Pools pools) {
-        this.context = context;
-        this.pools = pools;
-    }
+record SettingsProcessor(ApplyContext context, Pools pools) {
 
     /** Dry run: returns the rejection or the resulting settings, and changes nothing. */
     static CommandResult preview(Pools pools, PoolName name, SettingsOverrides change) {

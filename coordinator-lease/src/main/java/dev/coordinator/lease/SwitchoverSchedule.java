@@ -13,15 +13,7 @@ import java.util.Optional;
  *
  * <p>A change of a wall clock doesn't move the switchover, but time without a leader delays it.
  */
-final class SwitchoverSchedule {
-
-    private final ApplyContext context;
-    private final Pool pool;
-
-    SwitchoverSchedule(ApplyContext context, Pool pool) {
-        this.context = context;
-        this.pool = pool;
-    }
+record SwitchoverSchedule(ApplyContext context, Pool pool) {
 
     /** Replaces the scheduled switchover; returns the rejection, if any. Repeating a request has no effect. */
     Optional<CommandResult> schedule(Operation.Schedule request, Requester requester) {

@@ -87,39 +87,27 @@ public record NodeInfo(
     }
 
     public NodeInfo with(NodeProgress reported) {
-        return with(reported, report, placement, links, succession);
+        return with(reported, report, placement, links, succession, upgrade);
     }
 
     public NodeInfo withReport(String text) {
-        return with(progress, text, placement, links, succession);
+        return with(progress, text, placement, links, succession, upgrade);
     }
 
     public NodeInfo with(NodePlacement place) {
-        return with(progress, report, place, links, succession);
+        return with(progress, report, place, links, succession, upgrade);
     }
 
     public NodeInfo with(LinkReport measured) {
-        return with(progress, report, placement, Optional.of(measured), succession);
+        return with(progress, report, placement, Optional.of(measured), succession, upgrade);
     }
 
     public NodeInfo with(Succession next) {
-        return with(progress, report, placement, links, next);
+        return with(progress, report, placement, links, next, upgrade);
     }
 
     public NodeInfo with(UpgradeProgress own) {
-        return new NodeInfo(
-                node,
-                storageId,
-                lastLogIndex,
-                draining,
-                applied,
-                newestRules,
-                progress,
-                report,
-                placement,
-                links,
-                succession,
-                Optional.of(own));
+        return with(progress, report, placement, links, succession, Optional.of(own));
     }
 
     private NodeInfo with(
@@ -127,7 +115,8 @@ public record NodeInfo(
             String report,
             NodePlacement placement,
             Optional<LinkReport> links,
-            Succession succession) {
+            Succession succession,
+            Optional<UpgradeProgress> upgrade) {
         return new NodeInfo(
                 node,
                 storageId,

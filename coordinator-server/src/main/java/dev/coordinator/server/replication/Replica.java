@@ -361,19 +361,13 @@ public final class Replica implements ReplicatedStateMachine {
     /** Result of a query, with the last log entry that it reflects. */
     record QueryResult<T>(long logIndex, T result) {}
 
-    /** Snapshot of the state that is written while the log continues: takes the lock for a few pools at a time. */
-    static final class ReplicaSnapshotSource implements SnapshotSource {
-
-        private final Lock stateLock;
-        private final IncrementalSnapshot pools;
-        private final ReplicaSnapshot header;
-
-        /** @param stateLock the lock of the state, also held while {@code pools} are used */
-        ReplicaSnapshotSource(Lock stateLock, IncrementalSnapshot pools, ReplicaSnapshot header) {
-            this.stateLock = stateLock;
-            this.pools = pools;
-            this.header = header;
-        }
+    /**
+     * Snapshot of the state that is written while the log continues: takes the lock for a few pools at a time.
+     *
+     * @param stateLock the lock of the state, also held while {@code pools} are used
+     */
+    record ReplicaSnapshotSource(Lock stateLock, IncrementalSnapshot pools, ReplicaSnapshot header)
+            implements SnapshotSource {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {

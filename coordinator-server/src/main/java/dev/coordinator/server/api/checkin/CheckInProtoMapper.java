@@ -20,18 +20,10 @@ import dev.coordinator.v1.Successor;
 import java.util.random.RandomGenerator;
 
 /** Converts results of check-ins and leaves to protobuf responses. */
-public final class CheckInProtoMapper {
+public record CheckInProtoMapper(String clusterId, CheckInJitter checkInJitter) {
 
     /** When to check in again for a fencing token that could not be signed. */
     private static final long RETRY_SIGNING_MILLIS = 1_000;
-
-    private final String clusterId;
-    private final CheckInJitter checkInJitter;
-
-    public CheckInProtoMapper(String clusterId, CheckInJitter checkInJitter) {
-        this.clusterId = clusterId;
-        this.checkInJitter = checkInJitter;
-    }
 
     /**
      * Returns the response to a check-in or a renewal.

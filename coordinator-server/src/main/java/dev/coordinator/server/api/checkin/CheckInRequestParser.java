@@ -31,22 +31,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Validates check-ins, renewals and leaves, and converts them to commands. */
-public final class CheckInRequestParser {
+/**
+ * Validates check-ins, renewals and leaves, and converts them to commands.
+ *
+ * @param meter counts check-ins with a field that exceeds its limit
+ */
+public record CheckInRequestParser(boolean mayCreatePool, LimitMeter meter) {
 
     private static final int MAX_PRIORITY = 1_000_000;
     private static final int MAX_TEXT_LENGTH = 256;
     private static final int MAX_LABELS = 16;
     private static final Pattern LABEL_KEY = Pattern.compile("[A-Za-z0-9._/-]{1,63}");
-
-    private final boolean mayCreatePool;
-    private final LimitMeter meter;
-
-    /** @param meter counts check-ins with a field that exceeds its limit */
-    public CheckInRequestParser(boolean mayCreatePool, LimitMeter meter) {
-        this.mayCreatePool = mayCreatePool;
-        this.meter = meter;
-    }
 
     Validated<? extends Command> parse(SessionRequest request) {
         return switch (request.getMessageCase()) {

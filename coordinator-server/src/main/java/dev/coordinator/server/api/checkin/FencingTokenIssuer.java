@@ -14,18 +14,10 @@ import java.util.function.Consumer;
  * Issues fencing tokens for check-ins that request one. A token is signed only after the lease was committed and
  * applied; a response without a lease has no token.
  */
-public final class FencingTokenIssuer {
+public record FencingTokenIssuer(TokenSigner signer, Time time) {
 
     private static final String AUDIENCE =
             "at most " + FencingClaims.MAX_AUDIENCE_CHARACTERS + " characters, each of them one that a URI may have";
-
-    private final TokenSigner signer;
-    private final Time time;
-
-    public FencingTokenIssuer(TokenSigner signer, Time time) {
-        this.signer = signer;
-        this.time = time;
-    }
 
     /**
      * Request for a token.

@@ -22,19 +22,9 @@ import java.util.Optional;
  * check-in that it stands for. This also applies without access control: the address may belong to another cluster by
  * now, where the same handle stands for another instance.
  */
-final class SessionAuthorizer {
+record SessionAuthorizer(AuthInterceptor authInterceptor, Caller caller, SessionInstances instances) {
 
     private static final String CALL = "Session";
-
-    private final AuthInterceptor authInterceptor;
-    private final Caller caller;
-    private final SessionInstances instances;
-
-    SessionAuthorizer(AuthInterceptor authInterceptor, Caller caller, SessionInstances instances) {
-        this.authInterceptor = authInterceptor;
-        this.caller = caller;
-        this.instances = instances;
-    }
 
     /** Whether the session may still receive messages about the instance. */
     boolean isPermitted(InstanceKey instance) {

@@ -120,19 +120,7 @@ public final class CoordinatorNode implements AutoCloseable {
     }
 
     /** Creates the parts in order and connects them. */
-    private static final class NodeBuilder {
-
-        private final NodeConfiguration configuration;
-        private final NodeExecutors threads;
-        private final FailStop failStop;
-        private final Time time;
-
-        NodeBuilder(NodeConfiguration configuration, NodeExecutors threads, FailStop failStop, Time time) {
-            this.time = time;
-            this.configuration = configuration;
-            this.threads = threads;
-            this.failStop = failStop;
-        }
+    private record NodeBuilder(NodeConfiguration configuration, NodeExecutors threads, FailStop failStop, Time time) {
 
         CoordinatorNode start(DefaultLease defaultLease) throws IOException {
             RevocationStore revocations = RevisionFactory.openFiles(configuration, time);

@@ -24,7 +24,7 @@ import java.util.Optional;
  * token. {@code --overwrite} installs a file that doesn't descend from the node's revision, but other nodes replace it
  * again if a later revision of the same folder was pushed.
  */
-final class NodeInstallPlanner {
+record NodeInstallPlanner(NodeFile file, NodeInstallRequest request, NodeFileSettings settings) {
 
     /**
      * The command line of {@code install}.
@@ -54,16 +54,6 @@ final class NodeInstallPlanner {
         boolean isAccessOf(ConfigurationText text) {
             return text.find("api.access").equals(Optional.of(access().toString()));
         }
-    }
-
-    private final NodeFile file;
-    private final NodeInstallRequest request;
-    private final NodeFileSettings settings;
-
-    NodeInstallPlanner(NodeFile file, NodeInstallRequest request, NodeFileSettings settings) {
-        this.file = file;
-        this.request = request;
-        this.settings = settings;
     }
 
     /** Comes before the other facts are read, because only a node of {@code install} has them. */

@@ -17,23 +17,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Check that the node's user can use the files that a configuration names. That root can use them proves nothing. */
-public final class NodeUserAccess {
+public record NodeUserAccess(String user, AccessProbe probe, PrintWriter warnings) {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     /** Runner of the program {@code test} as a user, so that groups and ACLs count. */
     interface AccessProbe {
         boolean succeeds(String option, Path path) throws IOException;
-    }
-
-    private final String user;
-    private final AccessProbe probe;
-    private final PrintWriter warnings;
-
-    NodeUserAccess(String user, AccessProbe probe, PrintWriter warnings) {
-        this.user = user;
-        this.probe = probe;
-        this.warnings = warnings;
     }
 
     /**
