@@ -1,7 +1,6 @@
 package dev.coordinator.lease;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -151,8 +150,7 @@ public record Change(
     public static List<Change> withoutSettledDesignations(List<Change> ofEntry) {
         Set<PoolName> grantedLater = new HashSet<>();
         List<Change> open = new ArrayList<>(ofEntry.size());
-        for (int i = ofEntry.size() - 1; i >= 0; i--) {
-            Change change = ofEntry.get(i);
+        for (Change change : ofEntry.reversed()) {
             if (change.kind == ChangeKind.GRANTED) {
                 grantedLater.add(change.pool);
             }
@@ -160,8 +158,7 @@ public record Change(
                 open.add(change);
             }
         }
-        Collections.reverse(open);
-        return open;
+        return open.reversed();
     }
 
     /** Kind of a change. The order is part of the log format: append only. */

@@ -160,8 +160,9 @@ final class CheckInProcessor {
      */
     private CommandResult answerEnded(Instance instance, Command.CheckIn checkIn, RoleReason reason) {
         Pool pool = instance.pool();
-        Optional<LeaseEpoch> held = pool.epochHeldBy(instance.id(), checkIn.incarnation())
-                .filter(epoch -> context.usesRules(RulesVersion.V3));
+        Optional<LeaseEpoch> held = context.usesRules(RulesVersion.V3)
+                ? pool.epochHeldBy(instance.id(), checkIn.incarnation())
+                : Optional.empty();
         boolean hasStopped = held.filter(epoch -> reportsStop(checkIn, epoch)).isPresent();
         if (reason == RoleReason.REPLACED && !hasStopped) {
             detectDuplicateId(pool, instance, checkIn);

@@ -223,16 +223,15 @@ final class CheckpointProcessor {
         // The change names the primary that must act on it, so that the node of that instance can nudge it.
         boolean isForPrimary = context.usesRules(RulesVersion.V4)
                 && List.copyOf(update.values().keySet()).stream().anyMatch(PoolJobs::isRequest);
-        Optional<InstanceId> to = pool.held()
-                .filter(held -> isForPrimary)
-                .map(held -> held.grant().primary());
+        Optional<InstanceId> to =
+                isForPrimary ? pool.held().map(held -> held.grant().primary()) : Optional.empty();
         pool.recordChange(context, ChangeKind.CHECKPOINTS_CHANGED, trigger, Optional.empty(), to, 0);
     }
 
     private static String listed(String verb, List<String> names) {
         String all = String.join(", ", names);
         if (all.length() > MAX_LISTED_CHARACTERS) {
-            return verb + " " + names.get(0) + " and " + (names.size() - 1) + " more";
+            return verb + " " + names.getFirst() + " and " + (names.size() - 1) + " more";
         }
         return names.isEmpty() ? "" : verb + " " + all;
     }

@@ -37,9 +37,9 @@ public record ClusterPolicy(
 
     /** Site of the preference with the longest prefix of this name, which sorts last. */
     public Optional<String> preferredSiteOf(String poolName) {
-        for (int i = sitePreferences.size() - 1; i >= 0; i--) {
-            if (poolName.startsWith(sitePreferences.get(i).prefix())) {
-                return Optional.of(sitePreferences.get(i).site());
+        for (SitePreference preference : sitePreferences.reversed()) {
+            if (poolName.startsWith(preference.prefix())) {
+                return Optional.of(preference.site());
             }
         }
         return Optional.empty();

@@ -10,8 +10,10 @@ import java.util.Optional;
 public record FailbackWait(InstanceId instance, boolean hasGivenWay) {
 
     static Optional<FailbackWait> of(Pool pool, RulesVersion rules) {
+        if (!rules.isAtLeast(RulesVersion.V10)) {
+            return Optional.empty();
+        }
         return pool.holderSubjectToFailback()
-                .filter(holder -> rules.isAtLeast(RulesVersion.V10))
                 .flatMap(holder -> pool.instances().stream()
                         .filter(other -> other.isEligible()
                                 && other.isPreferredTo(holder)

@@ -28,7 +28,7 @@ public record FailingView(int terms, Optional<Change> lastFailure) {
         if (ofTerm.isEmpty()) {
             return Optional.empty();
         }
-        Change end = ofTerm.get(ofTerm.size() - 1);
+        Change end = ofTerm.getLast();
         Change before = ofTerm.get(Math.max(0, ofTerm.size() - 2));
         return Optional.of(end.cause() == ChangeCause.LEFT && before.cause() == ChangeCause.UNELECTABLE ? before : end);
     }

@@ -44,7 +44,7 @@ final class GiveWayRules {
         }
         return new Ranking(pool, context.now())
                 .chooseForGivingWay()
-                .map(successor -> start(context, holder, successor, held, parts.get(0)));
+                .map(successor -> start(context, holder, successor, held, parts.getFirst()));
     }
 
     /** An instance that has given way keeps its place: a nightly job needs days to fail again. */

@@ -62,10 +62,7 @@ final class IdAllocator {
     /** Whether the cluster was restored after the time at which {@code epoch} was its highest one. */
     boolean wasRestoredSince(long epoch) {
         return !possiblyGrantedEpochs.isEmpty()
-                && epoch
-                        <= possiblyGrantedEpochs
-                                .get(possiblyGrantedEpochs.size() - 1)
-                                .above();
+                && epoch <= possiblyGrantedEpochs.getLast().above();
     }
 
     long nextNonce() {

@@ -102,7 +102,7 @@ final class IncarnationHistory {
         }
         List<ChallengedIncarnation> next = new ArrayList<>(challengedIncarnations);
         if (next.size() == MAX_CHALLENGED) {
-            next.remove(0);
+            next.removeFirst();
         }
         next.add(new ChallengedIncarnation(incarnation, fresh));
         challengedIncarnations = List.copyOf(next);

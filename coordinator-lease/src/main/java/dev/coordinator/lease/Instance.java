@@ -489,7 +489,7 @@ final class Instance {
 
     /** Eviction of its current incarnation, if any. */
     Optional<Eviction> eviction() {
-        return eviction.filter(ended -> isEvicted());
+        return isEvicted() ? eviction : Optional.empty();
     }
 
     Optional<DuplicateId> duplicateId() {
@@ -566,7 +566,7 @@ final class Instance {
             next.removeIf(time -> time + windowMillis <= when.millis());
             next.add(when.millis());
             if (next.size() > MAX) {
-                next.remove(0);
+                next.removeFirst();
             }
             return of(next);
         }

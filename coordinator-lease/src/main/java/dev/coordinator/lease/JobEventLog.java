@@ -44,7 +44,7 @@ final class JobEventLog {
         if (isOwnChange) {
             history.addLast(change);
         } else {
-            Change latest = similar.get(similar.size() - 1);
+            Change latest = similar.getLast();
             history.removeLastOccurrence(latest);
             history.addLast(change.withJob(event.including(eventOf(latest))));
         }
@@ -90,7 +90,7 @@ final class JobEventLog {
 
     /** The oldest of those that have the most similar ones. */
     private static Change leastUseful(List<Change> events) {
-        Change found = events.get(0);
+        Change found = events.getFirst();
         long most = 0;
         for (Change change : events) {
             long similar = events.stream()

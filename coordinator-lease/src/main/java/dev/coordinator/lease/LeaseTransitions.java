@@ -108,10 +108,13 @@ record LeaseTransitions(ApplyContext context, Pool pool) {
 
     /** Trigger of a release of the held lease, with the failure that its sender reports. */
     Trigger releasedBy(InstanceAttributes reported) {
+        Trigger released = Trigger.of(ChangeCause.RELEASED);
+        if (!context.usesRules(RulesVersion.V4)) {
+            return released;
+        }
         return FailedTermRules.reportedFailure(
                         reported, pool.held().orElseThrow().grant().epoch())
-                .filter(failure -> context.usesRules(RulesVersion.V4))
-                .orElse(Trigger.of(ChangeCause.RELEASED));
+                .orElse(released);
     }
 
     /**

@@ -92,9 +92,11 @@ record LeaveProcessor(ApplyContext context, Pools pools) {
 
     /** Only version 9 of the rules takes the reason from a label. */
     private Trigger withLabelledFailure(Trigger trigger, Instance holder) {
+        if (!context.usesRules(RulesVersion.V9) || context.usesRules(RulesVersion.V10)) {
+            return trigger;
+        }
         return HostLabels.asWorkFacts(holder.attributes().labels())
                 .failure()
-                .filter(failure -> context.usesRules(RulesVersion.V9) && !context.usesRules(RulesVersion.V10))
                 .map(failure -> Trigger.withComment(trigger.cause(), failure.reason()))
                 .orElse(trigger);
     }

@@ -41,7 +41,7 @@ public record PoolJobState(List<Reporter> reporters, ClusterTime heldUntil, List
         List<Reporter> all = new ArrayList<>(without(latest.instance()).reporters);
         if (!latest.report().isEmpty()) {
             if (all.size() >= MAX_REPORTERS) {
-                all.remove(isPrimary.test(all.get(0).instance()) ? 1 : 0);
+                all.remove(isPrimary.test(all.getFirst().instance()) ? 1 : 0);
             }
             all.add(latest);
             all.sort(Comparator.comparing(Reporter::instance));

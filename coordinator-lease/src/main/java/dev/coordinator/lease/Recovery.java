@@ -195,7 +195,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
 
     /** Limited to avoid an overflow: a wall clock that is far off must be rejected and not cause an error. */
     private static long micros(long wallMillis) {
-        return 1000 * Math.max(0, Math.min(wallMillis, LeaseEpoch.LIMIT));
+        return 1000 * Math.clamp(wallMillis, 0, LeaseEpoch.LIMIT);
     }
 
     /**
@@ -231,7 +231,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 lost.add(
                         0,
                         new PossiblyGrantedEpochs(
-                                lost.remove(0).above(), lost.remove(0).upTo()));
+                                lost.removeFirst().above(), lost.removeFirst().upTo()));
             }
             return List.copyOf(lost);
         }

@@ -63,7 +63,7 @@ final class SettingsValidator {
 
     /** Limits values that are far out of range, so that the rules on two fields do not overflow. */
     private static long clamp(long millis) {
-        return Math.max(-YEAR, Math.min(YEAR, millis));
+        return Math.clamp(millis, -YEAR, YEAR);
     }
 
     private static Violation violation(PoolSettings settings, PoolSetting setting, String limit) {

@@ -69,7 +69,7 @@ public record AddressChanges(List<AddressChange> changes) {
         return Stream.concat(moved.stream().map(List::of), Stream.of(moved).filter(all -> !all.isEmpty()))
                 .flatMap(step -> replaceIfValid(roster, step, roster.version() + 1).stream()
                         .map(next -> new RosterUpdate(
-                                next, Optional.of(new NodeChange(NodeChange.Kind.MOVED, step.get(0), REQUESTER)))))
+                                next, Optional.of(new NodeChange(NodeChange.Kind.MOVED, step.getFirst(), REQUESTER)))))
                 .findFirst();
     }
 

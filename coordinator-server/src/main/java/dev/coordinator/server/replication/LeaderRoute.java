@@ -4,7 +4,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /**
  * Destination of batches: this node's log, or the leader. Counts the batches in flight there. Each new leadership is a
@@ -92,7 +92,7 @@ sealed interface LeaderRoute {
          */
         static final int OVERDUE_CHECKS = 300;
 
-        private final Set<InFlightBatch> batches = new LinkedHashSet<>();
+        private final SequencedSet<InFlightBatch> batches = new LinkedHashSet<>();
         private int oldestBatchChecks;
 
         List<InFlightBatch> all() {
@@ -136,7 +136,7 @@ sealed interface LeaderRoute {
         }
 
         private boolean isOldest(InFlightBatch batch) {
-            return !batches.isEmpty() && batches.iterator().next().equals(batch);
+            return !batches.isEmpty() && batches.getFirst().equals(batch);
         }
     }
 }

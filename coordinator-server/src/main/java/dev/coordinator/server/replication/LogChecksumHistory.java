@@ -75,7 +75,7 @@ public final class LogChecksumHistory {
     public synchronized boolean isSameLog(List<LogChecksum> others) {
         List<OptionalLong> distances =
                 others.stream().map(this::distance).distinct().toList();
-        return distances.size() == 1 && distances.get(0).isPresent();
+        return distances.size() == 1 && distances.getFirst().isPresent();
     }
 
     /**

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -48,7 +48,7 @@ final class PeerMessageHandler {
     private final Executor encoder;
 
     /** Responses that were sent in part, by continuation, oldest first. */
-    private final Map<Long, PartialResponse> partialResponses = new LinkedHashMap<>();
+    private final SequencedMap<Long, PartialResponse> partialResponses = new LinkedHashMap<>();
 
     /** @param encoder encodes long responses; never runs tasks on the calling thread */
     PeerMessageHandler(CommandPipeline commandPipeline, Executor encoder) {
@@ -120,7 +120,7 @@ final class PeerMessageHandler {
         if (!part.isLast()) {
             synchronized (partialResponses) {
                 if (partialResponses.size() >= MAX_PARTIAL_RESPONSES) {
-                    partialResponses.remove(partialResponses.keySet().iterator().next());
+                    partialResponses.pollFirstEntry();
                 }
                 partialResponses.put(continuation, new PartialResponse(completed, commandPipeline.monotonicNanos()));
             }

@@ -62,7 +62,7 @@ public final class Ticker implements ReplicaListener {
         due = next.orElse(ClusterTime.NEVER);
         if (next.isPresent() && due.millis() < firesAt.millis()) {
             ClusterTime now = commandPipeline.estimatedTime();
-            schedule(now, Math.max(1, Math.min(MAX_MILLIS, due.millisSince(now))));
+            schedule(now, Math.clamp(due.millisSince(now), 1, MAX_MILLIS));
         }
     }
 

@@ -74,13 +74,12 @@ public record FencingTokenIssuer(TokenSigner signer, Time time) {
     }
 
     private static Optional<FencingClaims> claims(TokenRequest requested, CommandResult commandResult) {
-        if (requested.audience().isEmpty() || !(commandResult instanceof CommandResult.CheckInResult checkedIn)) {
+        if (requested.audience().isEmpty()
+                || !(commandResult instanceof CommandResult.CheckInResult checkedIn)
+                || checkedIn.validity().validMillis() <= 0) {
             return Optional.empty();
         }
-        Optional<LeaseEpoch> held = checkedIn
-                .validity()
-                .epoch()
-                .filter(leaseEpoch -> checkedIn.validity().validMillis() > 0);
+        Optional<LeaseEpoch> held = checkedIn.validity().epoch();
         return held.map(leaseEpoch -> new FencingClaims(
                 checkedIn.pool(),
                 checkedIn.instance(),

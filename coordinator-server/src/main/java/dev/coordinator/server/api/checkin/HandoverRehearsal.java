@@ -48,7 +48,7 @@ public final class HandoverRehearsal {
         commit(state.initialCommand().stream().toList());
         commit(List.of(checkIn("a")));
         CommandResult.CheckInResult standby =
-                (CommandResult.CheckInResult) commit(List.of(checkIn("b"))).get(0);
+                (CommandResult.CheckInResult) commit(List.of(checkIn("b"))).getFirst();
 
         Command leave = parse(SessionRequest.newBuilder()
                 .setLeave(LeaveRequest.newBuilder()
@@ -64,7 +64,7 @@ public final class HandoverRehearsal {
                         .setSeq(2)
                         .setHoldingEpoch(0)));
         CommandResult.Left left =
-                (CommandResult.Left) commit(List.of(leave, renewal)).get(0);
+                (CommandResult.Left) commit(List.of(leave, renewal)).getFirst();
 
         announce(changes);
         respond(SessionResponse.newBuilder().setNudge(Nudge.newBuilder()));

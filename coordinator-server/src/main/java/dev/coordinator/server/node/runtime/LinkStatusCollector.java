@@ -27,7 +27,7 @@ record LinkStatusCollector(
                                 link.to().value(),
                                 link.reachable(),
                                 links.isBroken(links.self(), link.to()),
-                                link.roundTrip().filter(last -> link.reachable())))
+                                link.reachable() ? link.roundTrip() : Optional.empty()))
                         .toList());
         if (status.get().role() != LogStatus.RaftRole.LEADER || !links.hasSites()) {
             metrics.updateSites(List.of(), 0);

@@ -63,9 +63,7 @@ final class LogQueue {
     synchronized void start() {
         if (!started) {
             started = true;
-            Thread writer = new Thread(this::writeLines, "coordinator-log-output");
-            writer.setDaemon(true);
-            writer.start();
+            Thread.ofPlatform().name("coordinator-log-output").daemon().start(this::writeLines);
         }
     }
 

@@ -135,17 +135,13 @@ public final class NodeRunner {
     private synchronized void stop(Runnable afterwards) {
         LOG.info("event=stopping node={}", configuration.node().id());
         Duration limit = configuration.shutdown().grace().plus(MAX_STOP);
-        Thread limiter = new Thread(
-                () -> {
-                    if (!time.awaitUninterruptibly(limit, stopped::await)) {
-                        failStop.stop(
-                                "the stop did not end within " + limit.toSeconds() + " s",
-                                new IllegalStateException("no progress"));
-                    }
-                },
-                "coordinator-stop-limit");
-        limiter.setDaemon(true);
-        limiter.start();
+        Thread.ofPlatform().name("coordinator-stop-limit").daemon().start(() -> {
+            if (!time.awaitUninterruptibly(limit, stopped::await)) {
+                failStop.stop(
+                        "the stop did not end within " + limit.toSeconds() + " s",
+                        new IllegalStateException("no progress"));
+            }
+        });
         try {
             node.ifPresent(CoordinatorNode::close);
         } finally {

@@ -26,9 +26,7 @@ public final class ProcessFailStop implements FailStop {
             int status = exitStatus(cause);
             CountDownLatch logged = new CountDownLatch(1);
             // First, so that the process ends even if logging fails.
-            Thread halt = new Thread(() -> haltAfter(logged, status), "fail-stop");
-            halt.setDaemon(true);
-            halt.start();
+            Thread.ofPlatform().name("fail-stop").daemon().start(() -> haltAfter(logged, status));
             LOG.error("event=fail-stop why=\"{}\" exit={}", why, status, cause);
             logged.countDown();
         }

@@ -59,22 +59,18 @@ public final class SystemdNotifier {
     }
 
     private void reportAlive(Duration interval, Time time) {
-        Thread thread = new Thread(
-                () -> {
-                    while (true) {
-                        try {
-                            time.sleep(interval);
-                            send("WATCHDOG=1");
-                        } catch (IOException retried) {
-                            // If this continues, systemd restarts the process.
-                        } catch (InterruptedException stopping) {
-                            return;
-                        }
-                    }
-                },
-                "coordinator-watchdog");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("coordinator-watchdog").daemon().start(() -> {
+            while (true) {
+                try {
+                    time.sleep(interval);
+                    send("WATCHDOG=1");
+                } catch (IOException retried) {
+                    // If this continues, systemd restarts the process.
+                } catch (InterruptedException stopping) {
+                    return;
+                }
+            }
+        });
     }
 
     private void send(String message) throws IOException {

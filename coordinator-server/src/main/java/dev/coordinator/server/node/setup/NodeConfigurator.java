@@ -198,7 +198,7 @@ final class NodeConfigurator {
                 && DataDirectory.hasData(directory);
 
         // The check uses the given files, because their copies are written only if it passes.
-        setNode(text, directory, ids.get(0), nodes);
+        setNode(text, directory, ids.getFirst(), nodes);
         settings.accept(text);
         given.ifPresent(folder -> setTls(text, folder, node));
         Optional.ofNullable(access).ifPresent(source -> setAccess(text, source.toAbsolutePath()));
@@ -385,10 +385,12 @@ final class NodeConfigurator {
         for (String each : cluster) {
             int sign = each.indexOf('=');
             String host = each.substring(sign + 1);
-            HostPort api = HostPort.parse(host)
-                    .or(() -> HostPort.parse(host + ":" + ConfigurationLoader.DEFAULT_API_PORT))
-                    .filter(any -> sign > 0)
-                    .orElseThrow(() -> usage("--cluster: must be ID=HOST or ID=HOST:PORT, not " + each));
+            Optional<HostPort> parsed =
+                    HostPort.parse(host).or(() -> HostPort.parse(host + ":" + ConfigurationLoader.DEFAULT_API_PORT));
+            if (sign <= 0 || parsed.isEmpty()) {
+                throw usage("--cluster: must be ID=HOST or ID=HOST:PORT, not " + each);
+            }
+            HostPort api = parsed.get();
             try {
                 String id = each.substring(0, sign);
                 HostPort raft = existing.raftAddress(id, api).orElseGet(() -> new HostPort(api.host(), api.port() + 1));
@@ -421,7 +423,7 @@ final class NodeConfigurator {
             throws IOException {
         Optional<DirectoryIdentity> identity = DataDirectory.identityOf(directory);
         Optional<String> known = Optional.ofNullable(clusterId)
-                .or(() -> existing.find("cluster.id").filter(id -> isSameNode(existing)))
+                .or(() -> isSameNode(existing) ? existing.find("cluster.id") : Optional.empty())
                 .or(() -> identity.map(DirectoryIdentity::clusterId));
         if (backup != null && known.flatMap(RestoredClusterId::parse).isEmpty()) {
             throw usage("--restore needs the --cluster-id of the restored cluster. Create it once for all nodes:"
@@ -457,21 +459,21 @@ final class NodeConfigurator {
             throws IOException, InterruptedException {
         RaftNodeConfig settings = ConfigurationMapper.raft(draft, contexts.raft());
         if (backup != null || DataDirectory.hasData(settings.directory()) || !ClusterProbe.anyNodeListens(settings)) {
-            return ids.get(0);
+            return ids.getFirst();
         }
         Map<NodeId, Optional<String>> answers = new ClusterProbe(settings, 0, time).findClusterIds(ids);
         Optional<String> accepted =
                 answers.values().stream().flatMap(Optional::stream).findFirst();
         if (accepted.isEmpty() && !answers.isEmpty()) {
             String objection =
-                    "nodes of another cluster than " + ids.get(0) + " run at the addresses of " + answers.keySet();
+                    "nodes of another cluster than " + ids.getFirst() + " run at the addresses of " + answers.keySet();
             if (clusterId == null) {
                 throw refusal(objection + ". If this node belongs to them, add their cluster.id as --cluster-id, and"
                         + " --join if it has lost its data. Otherwise stop them first");
             }
             err.println("Warning: " + objection + ". Check --cluster-id.");
         }
-        return accepted.orElse(ids.get(0));
+        return accepted.orElse(ids.getFirst());
     }
 
     /** Creates the data directory, unless the node has it. Returns whether it did. */

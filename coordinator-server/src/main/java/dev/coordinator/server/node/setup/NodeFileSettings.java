@@ -118,7 +118,7 @@ final class NodeFileSettings {
         }
         boolean hasBothFamilies =
                 found.stream().map(Object::getClass).distinct().count() > 1;
-        if (!found.get(0).isLoopbackAddress() && (hasBothFamilies || !isLocal(found.get(0)))) {
+        if (!found.getFirst().isLoopbackAddress() && (hasBothFamilies || !isLocal(found.getFirst()))) {
             notes.add(address.host() + " has several addresses, so the node listens on all addresses of this machine."
                     + " To choose one, use --listen.");
             return Optional.of(ALL_ADDRESSES);
@@ -130,7 +130,7 @@ final class NodeFileSettings {
     private boolean isLoopbackOnlyHere() {
         List<InetAddress> found = resolve(address.host());
         return !found.isEmpty()
-                && found.get(0).isLoopbackAddress()
+                && found.getFirst().isLoopbackAddress()
                 && !address.isLoopback()
                 && !address.host().endsWith(".localhost")
                 && !isClusterOnLoopback();
@@ -146,7 +146,7 @@ final class NodeFileSettings {
         return nodes.size() > 1
                 && nodes.values().stream()
                         .map(each -> resolve(each.host()))
-                        .allMatch(found -> !found.isEmpty() && found.get(0).isLoopbackAddress());
+                        .allMatch(found -> !found.isEmpty() && found.getFirst().isLoopbackAddress());
     }
 
     /** For a configuration that gets its nodes from this file. */

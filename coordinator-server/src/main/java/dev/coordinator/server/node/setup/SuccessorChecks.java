@@ -110,9 +110,9 @@ final class SuccessorChecks {
             throws CommandException {
         List<X509Certificate> valid = cas.stream().filter(this::isUnexpired).toList();
         X509Certificate next =
-                certificates(file.certificate(), "the certificate of " + source).get(0);
+                certificates(file.certificate(), "the certificate of " + source).getFirst();
         X509Certificate present =
-                certificates(certificate.text(), certificate.name()).get(0);
+                certificates(certificate.text(), certificate.name()).getFirst();
         boolean isConnected = isUnexpired(present) && isIssuedBy(present, valid);
         if ((!valid.isEmpty() && !isIssuedBy(next, valid)) || (isConnected && !isIssuedBy(present, newCas))) {
             throw refusal(source + " skips a step of --replace-ca, so this node and the others would not trust each"
