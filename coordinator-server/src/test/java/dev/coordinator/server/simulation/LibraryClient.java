@@ -112,9 +112,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         context().coverageReport().count(CoverageItem.RESPONSES);
         if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
             String processed = checkInResult.role() + " " + checkInResult.reason() + " " + seq;
-            context()
-                    .referenceLog()
-                    .addOutput(SimulationOutput.Kind.RESPONSE, processed.getBytes(StandardCharsets.UTF_8));
+            context().referenceLog().addToDigest(processed.getBytes(StandardCharsets.UTF_8));
             if (checkInResult.reason() != RoleReason.PROVE_INCARNATION) {
                 file.ifPresent(each -> each.answered(incarnation));
                 predecessors = List.of();

@@ -20,7 +20,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * Reference log: every committed entry in order, with its expected results.
@@ -43,17 +42,12 @@ final class ReferenceLog {
     private byte[] origin = bytes(machine.snapshot());
     private final ReplicaComparison replicaComparison = new ReplicaComparison();
     private final Observer observer;
-    private final BiConsumer<SimulationOutput.Kind, byte[]> output;
+
     private StateSnapshot latest = machine.snapshot();
     private long answeredUpTo;
     private long digest = 0xcbf29ce484222325L;
 
-    ReferenceLog(
-            RunNarrative runNarrative,
-            CoverageReport coverageReport,
-            Observer observer,
-            BiConsumer<SimulationOutput.Kind, byte[]> output) {
-        this.output = output;
+    ReferenceLog(RunNarrative runNarrative, CoverageReport coverageReport, Observer observer) {
         this.runNarrative = runNarrative;
         this.coverageReport = coverageReport;
         this.observer = observer;
@@ -73,7 +67,7 @@ final class ReferenceLog {
      */
     void startNewLog(SimulatedLogEntry first, long keptUpTo, StateSnapshot kept, byte[] snapshot, boolean unsafe) {
         checkReplay();
-        addOutput(SimulationOutput.Kind.SNAPSHOT, snapshot);
+        addToDigest(snapshot);
         StateSnapshot lost = latest;
         origin = snapshot;
         machine = LeaseStateMachine.from(read(snapshot));
@@ -93,7 +87,7 @@ final class ReferenceLog {
             return;
         }
         coverageReport.count(CoverageItem.ENTRIES);
-        addOutput(SimulationOutput.Kind.ENTRY, entry.bytes());
+        addToDigest(entry.bytes());
         add(entry.isNoOp() ? noOp(entry) : apply(index, entry));
     }
 
@@ -249,9 +243,9 @@ final class ReferenceLog {
         }
     }
 
-    /** Adds bytes to the digest of the run, and passes them on. */
-    void addOutput(SimulationOutput.Kind kind, byte[] bytes) {
-        output.accept(kind, bytes);
+    /** Adds bytes to the digest of the run. */
+    void addToDigest(byte[] bytes) {
+
         for (byte each : bytes) {
             digest = (digest ^ (each & 0xff)) * 0x100000001b3L;
         }
@@ -259,7 +253,7 @@ final class ReferenceLog {
 
     /** Digest of all entries, the state and the responses. */
     long digest() {
-        addOutput(SimulationOutput.Kind.SNAPSHOT, bytes(latest));
+        addToDigest(bytes(latest));
         return digest;
     }
 }

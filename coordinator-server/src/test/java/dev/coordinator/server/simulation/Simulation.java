@@ -1,7 +1,6 @@
 package dev.coordinator.server.simulation;
 
 import dev.coordinator.lease.RulesVersion;
-import java.util.function.BiConsumer;
 
 /** One run, determined by its seed. */
 final class Simulation {
@@ -22,14 +21,14 @@ final class Simulation {
     private final SimulatedReaders simulatedReaders;
     private final ClusterLoss clusterLoss;
 
-    private Simulation(long seed, int sentences, BiConsumer<SimulationOutput.Kind, byte[]> output) {
+    private Simulation(long seed, int sentences) {
         this.seed = seed;
         SeededRandom seededRandom = new SeededRandom(seed);
         SimulatedTime simulatedTime = new SimulatedTime();
         RunNarrative runNarrative = new RunNarrative(simulatedTime, sentences);
         LocalLeases localLeases = new LocalLeases(simulatedTime);
-        ReferenceLog referenceLog = new ReferenceLog(
-                runNarrative, coverageReport, new CoverageCounter(coverageReport, localLeases)::count, output);
+        ReferenceLog referenceLog =
+                new ReferenceLog(runNarrative, coverageReport, new CoverageCounter(coverageReport, localLeases)::count);
         this.simulationContext = new SimulationContext(
                 RunPlan.drawn(seededRandom), simulatedTime, runNarrative, coverageReport, referenceLog, localLeases);
         this.cluster = new Cluster(simulationContext, seededRandom.fork());
@@ -49,13 +48,9 @@ final class Simulation {
      * @throws SimulationFailure if a rule is violated, with the narrative of the run
      */
     static Outcome run(long seed) {
-        return run(seed, (kind, bytes) -> {});
-    }
 
-    /** Runs a seed, and passes every committed entry, every response and the last state to {@code output}. */
-    static Outcome run(long seed, BiConsumer<SimulationOutput.Kind, byte[]> output) {
         try {
-            return new Simulation(seed, 0, output).run();
+            return new Simulation(seed, 0).run();
         } catch (RuntimeException | AssertionError e) {
             throw again(seed, e);
         }
@@ -63,7 +58,7 @@ final class Simulation {
 
     /** Repeats the run with a narrative. */
     private static SimulationFailure again(long seed, Throwable first) {
-        Simulation simulation = new Simulation(seed, SimulationFailure.SENTENCES, (kind, bytes) -> {});
+        Simulation simulation = new Simulation(seed, SimulationFailure.SENTENCES);
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError e) {
