@@ -45,7 +45,7 @@ public record AddressChanges(List<AddressChange> changes) {
                         .filter(next -> !old.isAt(next.api(), next.raft()))
                         .map(next -> new AddressChange(old.id(), old.api(), old.raft(), next.api(), next.raft())))
                 .toList());
-        Roster unused = replace(known, between.moved(known), known.version());
+        var _ = replace(known, between.moved(known), known.version());
         return between;
     }
 

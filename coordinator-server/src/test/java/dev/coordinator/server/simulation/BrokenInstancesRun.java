@@ -51,7 +51,7 @@ final class BrokenInstancesRun {
         SimulatedTime time = new SimulatedTime();
         RunNarrative narrative = new RunNarrative(time, sentences);
         CoverageReport coverage = new CoverageReport();
-        ReferenceLog log = new ReferenceLog(narrative, coverage, this::observe, (kind, bytes) -> {});
+        ReferenceLog log = new ReferenceLog(narrative, coverage, this::observe);
         context = new SimulationContext(plan(random), time, narrative, coverage, log, new LocalLeases(time));
         cluster = new Cluster(context, random.fork());
         instances = new SimulatedInstances(

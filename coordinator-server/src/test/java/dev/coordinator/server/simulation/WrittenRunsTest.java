@@ -25,8 +25,8 @@ final class WrittenRunsTest {
     /** A leader appends an entry at least this often. */
     private static final long TICK_MILLIS = 1_000;
 
-    private final ReferenceLog log = new ReferenceLog(
-            new RunNarrative(new SimulatedTime(), 0), new CoverageReport(), applied -> {}, (kind, bytes) -> {});
+    private final ReferenceLog log =
+            new ReferenceLog(new RunNarrative(new SimulatedTime(), 0), new CoverageReport(), applied -> {});
 
     @ParameterizedTest
     @ValueSource(

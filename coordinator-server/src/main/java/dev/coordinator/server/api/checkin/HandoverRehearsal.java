@@ -89,7 +89,7 @@ public final class HandoverRehearsal {
 
     /** Takes the way of commands that a follower forwards. */
     private List<CommandResult> commit(List<Command> commands) {
-        PeerMessage.Forward forward = (PeerMessage.Forward) transmit(new PeerMessage.Forward(commands, true, true));
+        PeerMessage.Forward forward = (PeerMessage.Forward) transmit(new PeerMessage.Forward(commands, true));
         LogEntry entry = LogEntryCodec.decode(LogEntryCodec.encode(new LogEntry(NOW, forward.commands())));
         List<CommandResult> results = state.apply(entry.entryTimestamp(), entry.commands(), changes::add);
         byte[] response = ForwardResponseCodec.encode(new ForwardResponse.Completed(1, results));
@@ -101,7 +101,7 @@ public final class HandoverRehearsal {
     }
 
     private static void respond(SessionResponse.Builder response) {
-        byte[] unused = response.build().toByteArray();
+        var _ = response.build().toByteArray();
     }
 
     private static PeerMessage transmit(PeerMessage message) {

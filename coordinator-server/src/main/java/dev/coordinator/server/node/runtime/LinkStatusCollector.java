@@ -10,6 +10,7 @@ import dev.coordinator.server.metrics.LinkMetrics.SiteFigures;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Collector of links and sites for this node's metrics. Only a leader whose nodes name sites reads the pools for it. */

@@ -52,7 +52,7 @@ final class NodeExecutors implements AutoCloseable {
     NodeExecutors(Time time) {
         timer = time.newScheduler(named("timer"));
         files = time.newScheduler(named("files"));
-        var unused = files.scheduleWithFixedDelay(
+        var _ = files.scheduleWithFixedDelay(
                 () -> runAll(fileChecks), FILE_CHECK_MILLIS, FILE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -148,7 +148,7 @@ final class NodeExecutors implements AutoCloseable {
         auditWriter.shutdown();
         completions.shutdown();
         for (ExecutorService writer : List.of(auditWriter, logWriter)) {
-            boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(writer, LAST_LINES);
+            var _ = Uninterruptibles.awaitTerminationUninterruptibly(writer, LAST_LINES);
         }
     }
 }

@@ -167,7 +167,6 @@ public final class InstallCommand implements Callable<Integer> {
         return ServerExitStatus.OK;
     }
 
-    @SuppressWarnings("try") // The lock is only held.
     private InstallReport installAndStart(PrintWriter out) throws Exception {
         NodeFile file = read();
         config = config.toAbsolutePath();
@@ -185,7 +184,7 @@ public final class InstallCommand implements Callable<Integer> {
         }
         InstallPlan plan;
         InstalledFiles installed;
-        try (Closeable unused = isConfigured ? managedFiles(load()).lockIfEverLocked() : () -> {}) {
+        try (Closeable _ = isConfigured ? managedFiles(load()).lockIfEverLocked() : () -> {}) {
             InstallFacts facts = isConfigured ? factsOfInstalledNode() : factsOfNewMachine(file);
             plan = planner.plan(facts, ServerInvocation.timeOf(spec).instant());
             if (service.isPresent() && !isDryRun) {
@@ -331,7 +330,7 @@ public final class InstallCommand implements Callable<Integer> {
         }
         String id = installed.cluster().id();
         // The age of the id doesn't matter, because nothing is restored.
-        Restore unused = Restore.resume(id, BackupFile.read(given), restoreOptions, restoreTime(id));
+        var _ = Restore.resume(id, BackupFile.read(given), restoreOptions, restoreTime(id));
     }
 
     private NodeFile read() throws IOException {

@@ -493,8 +493,7 @@ final class NodeConfigurator {
         BootstrapCommand.NewClusterCheck check = new BootstrapCommand.NewClusterCheck();
         if (backup != null && (exists || isDryRun)) {
             // Fails unless the cluster id was made for this backup, so that a second restore doesn't seem to succeed.
-            Restore unused =
-                    Restore.resume(loaded.cluster().id(), BackupFile.read(backup), restoreOptions, time.millis());
+            var _ = Restore.resume(loaded.cluster().id(), BackupFile.read(backup), restoreOptions, time.millis());
         }
         if (isDryRun) {
             return !exists;

@@ -75,16 +75,6 @@ final class ProcessDiedTest {
         assertThat(node.leases().leave(leave).getEndedEpoch()).isPositive().isEqualTo(epoch);
     }
 
-    private List<ChangeCause> causes() {
-        return node
-                .pools()
-                .getHistory(GetHistoryRequest.newBuilder().setPool(POOL).build())
-                .getChangesList()
-                .stream()
-                .map(Change::getCause)
-                .toList();
-    }
-
     private List<String> findings() {
         return node
                 .pools()

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
+import dev.coordinator.lease.Command;
 import dev.coordinator.server.api.AccessControlledNode;
 import dev.coordinator.server.api.HttpNode;
 import dev.coordinator.server.api.RecordingStreamObserver;
