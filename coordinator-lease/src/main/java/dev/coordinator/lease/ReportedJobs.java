@@ -25,7 +25,6 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
 
     /** Returns the part that this version of the rules knows.  */
     ReportedJobs knownTo(RulesVersion rules) {
-
         return new ReportedJobs(
                 jobs,
                 events,

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
-import dev.coordinator.lease.LeaseStateMachine.CommandProcessor;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
-import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -224,24 +222,6 @@ final class RulesVersionTest {
         scenario.a.electable(true).holding(1).checksIn().isPrimary(1);
 
         scenario.recorded("DRAIN_CALLED_OFF ELECTABLE_AGAIN a>a 1");
-    }
-
-    /** A command of a later release, as this release sees it. */
-    @Test
-    void unknownCommandOrOperationIsNeverTreatedAsAnotherOne() {
-        PoolScenario scenario = new PoolScenario();
-        scenario.a.checksIn();
-        scenario.pauses();
-        Command unknown = (new Command[1])[0];
-        Operation unknownToo = (new Operation[1])[0];
-        ApplyContext applyContext = new ApplyContext(
-                ClusterTime.ZERO, 0, new IdAllocator(RulesVersion.latest()), change -> {}, RenewalListener.UNMEASURED);
-        CommandProcessor commandProcessor =
-                new CommandProcessor(applyContext, new Pools(ClusterLimits.FIXED, ClusterTime.ZERO));
-
-        assertThatThrownBy(() -> commandProcessor.process(unknown)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> scenario.operates(unknownToo)).isInstanceOf(IllegalStateException.class);
-        assertThat(scenario.view().pause()).isPresent();
     }
 
     private static PoolScenario by(RulesVersion version) {

@@ -150,7 +150,6 @@ final class PeerMessageHandler {
         private boolean overloaded;
 
         ResultCollector(int size, PeerTransport.PeerResponder response) {
-
             this.response = response;
             this.commandResults = new ArrayList<>(Collections.nCopies(size, CommandResult.BARRIER_PASSED));
             this.logIndexes = new long[size];

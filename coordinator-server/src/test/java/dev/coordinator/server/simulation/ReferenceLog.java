@@ -245,7 +245,6 @@ final class ReferenceLog {
 
     /** Adds bytes to the digest of the run. */
     void addToDigest(byte[] bytes) {
-
         for (byte each : bytes) {
             digest = (digest ^ (each & 0xff)) * 0x100000001b3L;
         }

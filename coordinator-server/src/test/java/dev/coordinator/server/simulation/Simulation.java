@@ -48,7 +48,6 @@ final class Simulation {
      * @throws SimulationFailure if a rule is violated, with the narrative of the run
      */
     static Outcome run(long seed) {
-
         try {
             return new Simulation(seed, 0).run();
         } catch (RuntimeException | AssertionError e) {

@@ -435,12 +435,12 @@ final class FirstFormatIT {
         String checkIn = "/v1/pools/held/instances/b:checkIn";
         JsonObject primary = JsonParser.parseString(post(checkIn, "{'incarnation': 7, 'seq': 5000}"))
                 .getAsJsonObject();
-        String write = "{'incarnation': 7, 'seq': %d, 'checkpointWrite': {'epoch': %s, 'values': {'cursor': '1'}}}";
+        String write = "{'incarnation': 7, 'seq': 5002, 'checkpointWrite': {'epoch': %s, 'values': {'cursor': '1'}}}"
+                .formatted(primary.get("epoch"));
 
         String before =
                 JsonParser.parseString(get("/v1/pools/held/checkpoints").body()).toString();
-        assertThat(post(checkIn, write.formatted(5002, primary.get("epoch"))))
-                .contains("ROLE_PRIMARY", "CHECKPOINT_OUTCOME_CONFIRMED");
+        assertThat(post(checkIn, write)).contains("ROLE_PRIMARY", "CHECKPOINT_OUTCOME_CONFIRMED");
         assertThat(get("/v1/pools/held/checkpoints").body()).contains("cursor");
         return before;
     }

@@ -25,7 +25,6 @@ final class WorkReportParser {
     private WorkReportParser() {}
 
     static WorkFacts parse(CheckInRequest request) {
-
         WorkReport report = request.getWork();
         return new WorkFacts(
                 report.hasStartedEpoch() ? OptionalLong.of(report.getStartedEpoch()) : OptionalLong.empty(),

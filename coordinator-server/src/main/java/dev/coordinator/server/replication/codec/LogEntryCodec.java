@@ -59,7 +59,6 @@ public final class LogEntryCodec {
      * @throws IllegalArgumentException with the name of the offending text
      */
     public static void requireEncodable(Command command) {
-
         switch (command) {
             case Command.Renewal _, Command.Barrier _, Command.RaiseRules _ -> {
                 // They contain no free text.

@@ -3,11 +3,8 @@ package dev.coordinator.server.api.checkin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.api.TestNode;
-import dev.coordinator.v1.Change;
-import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.Finding;
-import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.LeaveRequest;
 import java.io.IOException;

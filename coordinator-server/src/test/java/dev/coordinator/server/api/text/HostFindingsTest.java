@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
-import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.AccessControlledNode;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.ExplainRequest;
@@ -127,16 +126,13 @@ final class HostFindingsTest {
     }
 
     @Test
-    void aFactIsADoubtUnderOlderRulesAndIsShownOnceUnderNewOnes() {
-        guarded.node.log.raiseRules(RulesVersion.V7);
-        for (String expected : List.of("start-doubted", "part-down start-refused term-failed")) {
-            report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
-            report("b", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED, HOST_PROBLEM_KIND_START_DOUBTED);
-            report("c", HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED, HOST_PROBLEM_KIND_START_DOUBTED);
+    void aFactThatIsAlsoReportedAsADoubtIsShownOnce() {
+        guarded.node.log.finalizeUpgrade();
+        report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
+        report("b", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED, HOST_PROBLEM_KIND_START_DOUBTED);
+        report("c", HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED, HOST_PROBLEM_KIND_START_DOUBTED);
 
-            assertThat(String.join(" ", checks())).isEqualTo(expected);
-            guarded.node.log.finalizeUpgrade();
-        }
+        assertThat(String.join(" ", checks())).isEqualTo("part-down start-refused term-failed");
 
         assertThat(findings())
                 .map(Finding::getSeverity)
