@@ -181,24 +181,22 @@ final class Scenario {
 
     private void perform(List<Effect> effects) {
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Send send) {
-                sent.add(send.message());
-                if (failEverything) {
-                    fail(send.message().seq(), new RequestFailure.Unreachable("refused"));
+            switch (effect) {
+                case Effect.Send send -> {
+                    sent.add(send.message());
+                    if (failEverything) {
+                        fail(send.message().seq(), new RequestFailure.Unreachable("refused"));
+                    }
                 }
-            } else if (effect instanceof Effect.SwitchEndpoint) {
-                endpointSwitches++;
-            } else if (effect instanceof Effect.StartApplication startApplication) {
-                started.add(startApplication.epoch());
-            } else if (effect instanceof Effect.StopApplication stopApplication) {
-                stops.add(stopApplication.reason());
-                stopNumbers.add(stopApplication.number());
-            } else if (effect instanceof Effect.ResumeApplication resumeApplication) {
-                resumed.add(resumeApplication.epoch());
-            } else if (effect instanceof Effect.Superseded superseded) {
-                successors.add(superseded.successor());
-            } else {
-                ended = true;
+                case Effect.SwitchEndpoint _ -> endpointSwitches++;
+                case Effect.StartApplication start -> started.add(start.epoch());
+                case Effect.StopApplication stop -> {
+                    stops.add(stop.reason());
+                    stopNumbers.add(stop.number());
+                }
+                case Effect.ResumeApplication resume -> resumed.add(resume.epoch());
+                case Effect.Superseded superseded -> successors.add(superseded.successor());
+                case Effect.NeverAccepted _, Effect.WriteEnded _, Effect.Ended _ -> ended = true;
             }
         }
     }

@@ -226,7 +226,7 @@ final class SimulatedNode {
                     CheckInMapper.response(checkedIn, checkedIn.next().delayMillis(random::nextDouble));
             return request.hasEndsWithProcess() ? watch(process, request, response) : response;
         }
-        return CheckInMapper.error((CommandResult.Rejected) result);
+        return error(result);
     }
 
     private Message leave(LeaveRequest request) {
@@ -240,7 +240,20 @@ final class SimulatedNode {
                     .setEndedEpoch(left.ended().map(LeaseEpoch::number).orElse(0L))
                     .build();
         }
-        return CheckInMapper.error((CommandResult.Rejected) result);
+        return error(result);
+    }
+
+    /** Returns the status for a check-in or a leave that hasn't had its usual result. */
+    private static Status error(CommandResult result) {
+        return switch (result) {
+            case CommandResult.Rejected rejected -> CheckInMapper.error(rejected);
+            case CommandResult.CheckInResult _,
+                    CommandResult.Left _,
+                    CommandResult.BarrierPassed _,
+                    CommandResult.SettingsApplied _,
+                    CommandResult.CheckpointsUpdated _,
+                    CommandResult.OperationAccepted _ -> throw new IllegalStateException("unexpected result " + result);
+        };
     }
 
     private List<CommandResult> apply(List<Command> commands) {
