@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Upgrade of three nodes of an earlier release whose own upgrade is held, so that they use rules below the floor. */
 @Tag("upgrade")
 @ParameterizedClass
-@MethodSource("dev.coordinator.system.cluster.UpgradeRun#earlierReleases")
+@MethodSource("dev.coordinator.system.cluster.UpgradeIT#earlierReleases")
 final class RulesFloorRun {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -105,7 +105,8 @@ final class RulesFloorRun {
 
     /** Returns when the node has served a check-in. */
     private void upgrade(int node) throws Exception {
-        nodes.node(node).change(ServerProcess.THIS_RELEASE);
+        nodes.process(node).stop();
+        nodes.node(node).startWith(ServerProcess.THIS_RELEASE);
         CheckInRequest checkIn =
                 CheckInRequest.newBuilder().setPool("probe").setInstanceId("a").build();
         await().atMost(PATIENCE)
