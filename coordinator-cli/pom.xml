@@ -169,9 +169,12 @@
                   </excludes>
                 </filter>
                 <filter>
-                  <!-- Without the protocols for time stamps, enrolment and vehicles. -->
+                  <!-- Without the protocols for signed messages, time stamps, enrolment and vehicles. -->
                   <artifact>org.bouncycastle:bcpkix-jdk18on</artifact>
                   <excludes>
+                    <exclude>%regex[org/bouncycastle/cms/(?!CMSException).*]</exclude>
+                    <exclude>org/bouncycastle/mime/**</exclude>
+                    <exclude>org/bouncycastle/dvcs/**</exclude>
                     <exclude>org/bouncycastle/tsp/**</exclude>
                     <exclude>org/bouncycastle/est/**</exclude>
                     <exclude>org/bouncycastle/its/**</exclude>
