@@ -59,7 +59,6 @@
     <disruptor.version>4.0.0</disruptor.version>
     <!-- Newer than JRaft requires. Tested with elections, commits and snapshots. -->
     <jctools.version>4.0.7</jctools.version>
-    <jna.version>5.19.1</jna.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
 
     <!-- gRPC and Protocol Buffers. -->
@@ -91,7 +90,7 @@
 
     <!-- Prevents warnings about JRaft's generated code, which is old. Set here, because a library class may load before
          the node sets it. -->
-    <test.jvm>-Dcom.google.protobuf.use_unsafe_pre22_gencode -Dsearch.depth=${search.depth}</test.jvm>
+    <test.jvm>-Dcom.google.protobuf.use_unsafe_pre22_gencode --enable-native-access=ALL-UNNAMED -Dsearch.depth=${search.depth}</test.jvm>
     <!-- Multiplies the seeds and rounds of all random searches: see SearchDepth. -->
     <search.depth>1</search.depth>
     <!-- Saves page faults on Linux. -->
@@ -383,11 +382,6 @@
         <groupId>org.jctools</groupId>
         <artifactId>jctools-core</artifactId>
         <version>${jctools.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>

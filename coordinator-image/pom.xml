@@ -41,11 +41,6 @@
       <version>${project.version}</version>
       <scope>test</scope>
       <exclusions>
-        <!-- helm-java contains the same classes. -->
-        <exclusion>
-          <groupId>net.java.dev.jna</groupId>
-          <artifactId>jna</artifactId>
-        </exclusion>
         <!-- Netty's bill of materials gives these the scope runtime, so Jib would add them to the image once more. -->
         <exclusion>
           <groupId>io.netty</groupId>
@@ -97,12 +92,6 @@
       <artifactId>coordinator-test-support</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>net.java.dev.jna</groupId>
-          <artifactId>jna</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -1,6 +1,11 @@
 package dev.coordinator.testing;
 
-import com.sun.jna.NativeLibrary;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -52,16 +57,28 @@ public final class InheritedState implements Extension {
     private static void stopIgnoring(long ignored) {
         for (int signal : SIGNALS) {
             if ((ignored >>> (signal - 1) & 1) == 1) {
-                NativeLibrary libc = NativeLibrary.getInstance("c");
-                libc.getFunction("signal").invokePointer(new Object[] {signal, libc.getFunction("getpid")});
+                call("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS), signal, symbol("getpid"));
             }
         }
     }
 
     private static void resetUmask(int umask) {
         if (umask != USUAL_UMASK) {
-            NativeLibrary.getInstance("c").getFunction("umask").invokeInt(new Object[] {USUAL_UMASK});
+            call("umask", FunctionDescriptor.of(JAVA_INT, JAVA_INT), USUAL_UMASK);
         }
+    }
+
+    @SuppressWarnings("restricted")
+    private static void call(String function, FunctionDescriptor signature, Object... arguments) {
+        try {
+            Linker.nativeLinker().downcallHandle(symbol(function), signature).invokeWithArguments(arguments);
+        } catch (Throwable e) {
+            throw new IllegalStateException(function + " has failed", e);
+        }
+    }
+
+    private static MemorySegment symbol(String function) {
+        return Linker.nativeLinker().defaultLookup().findOrThrow(function);
     }
 
     private static Optional<String> field(List<String> status, String name) {

@@ -12,7 +12,7 @@ public final class GroupLabels {
     /** Present while a start is slow, and nothing has failed. Its value is how many seconds the start may take in all. */
     public static final String STILL_STARTING = "coordinator/still-starting";
 
-    /** What doesn't work in its group. It repeats the problems, which nodes ignore before version 8 of the rules. */
+    /** What doesn't work in its group. It repeats the problems, for the Ansible collection. */
     public static final String PART_DOWN = "coordinator/part-down";
 
     /** Its floating addresses, separated by spaces. */
@@ -27,7 +27,7 @@ public final class GroupLabels {
     /** The same with a hash of its content in place of each id, because one image can have two ids. */
     public static final String IMAGE_CONTENTS = "coordinator/image-contents";
 
-    /** What can start without the lease, for people. The host also reports it as a doubt, for clusters whose lease rules are below version 8. */
+    /** What can start without the lease, for people. The host also reports it as a doubt, from which a move takes its warning. */
     public static final String OUTSIDE_GATE = "coordinator/outside-gate";
 
     /** The values of {@code --accept} that its installation lacks, separated by spaces. */

@@ -84,9 +84,9 @@ public final class NativeLibc {
         return checked(invoke(variadicCall.get(), "syscall", SYS_PIDFD_OPEN, pid, 0));
     }
 
-    private record CallResult(long value, int errno) {}
+    private record NativeResult(long value, int errno) {}
 
-    private int checked(CallResult result) {
+    private int checked(NativeResult result) {
         int value = (int) result.value();
         if (value < 0) {
             MemorySegment text = MemorySegment.ofAddress(
@@ -97,7 +97,7 @@ public final class NativeLibc {
         return value;
     }
 
-    private CallResult invoke(MethodHandle handle, String name, Object... arguments) {
+    private NativeResult invoke(MethodHandle handle, String name, Object... arguments) {
         MemorySegment function = linker.defaultLookup().findOrThrow(name);
         try (Arena arena = Arena.ofConfined()) {
             long[] words = new long[REGISTERS];
@@ -110,7 +110,7 @@ public final class NativeLibc {
             for (int i = 0; i < arguments.length; i++) {
                 copyBack(words[i], arguments[i]);
             }
-            return new CallResult(value, state.get(JAVA_INT, errnoOffset));
+            return new NativeResult(value, state.get(JAVA_INT, errnoOffset));
         } catch (Throwable e) {
             Throwables.throwIfUnchecked(e);
             throw new IllegalStateException(e);

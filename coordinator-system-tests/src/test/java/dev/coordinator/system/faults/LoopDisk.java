@@ -2,7 +2,6 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.jna.NativeLong;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -43,15 +42,14 @@ final class LoopDisk {
 
     /** From now on every access fails, and what was not synced never reaches the device. */
     void disconnect() throws IOException {
-        Libc libc = Libc.load();
-        int descriptor = libc.open(mounted.toString(), Libc.O_RDONLY | Libc.O_CLOEXEC);
+        int descriptor = Libc.open(mounted.toString(), Libc.O_RDONLY | Libc.O_CLOEXEC);
         Files.writeString(mounted.resolve("unsynced"), "lost");
         byte[] flags = ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putInt(EXT4_GOING_FLAGS_NOLOGFLUSH)
                 .array();
-        libc.ioctl(descriptor, new NativeLong(EXT4_IOC_SHUTDOWN, true), flags);
-        libc.close(descriptor);
+        Libc.ioctl(descriptor, EXT4_IOC_SHUTDOWN, flags);
+        Libc.close(descriptor);
     }
 
     /** The node must have stopped. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.jna.NativeLong;
 import dev.coordinator.system.harness.NetworkNamespace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +42,6 @@ final class Network {
     private final Map<Integer, NetworkNamespace> hosts = new HashMap<>();
     private final List<Impaired> impaired = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
-    private final Libc libc = Libc.load();
     private final Random random;
     private final int device;
 
@@ -118,13 +116,13 @@ final class Network {
     }
 
     private int openDevice() {
-        int descriptor = libc.open("/dev/net/tun", Libc.O_RDWR | Libc.O_CLOEXEC);
+        int descriptor = Libc.open("/dev/net/tun", Libc.O_RDWR | Libc.O_CLOEXEC);
         byte[] request = ByteBuffer.allocate(40)
                 .order(ByteOrder.nativeOrder())
                 .put("impaired".getBytes(US_ASCII))
                 .putShort(16, (short) (IFF_TUN | IFF_NO_PI))
                 .array();
-        libc.ioctl(descriptor, new NativeLong(TUNSETIFF), request);
+        Libc.ioctl(descriptor, TUNSETIFF, request);
         return descriptor;
     }
 
@@ -175,12 +173,10 @@ final class Network {
     }
 
     private void forward() {
-        byte[] buffer = new byte[2_048];
         while (!sender.isShutdown()) {
-            int length =
-                    libc.read(device, buffer, new NativeLong(buffer.length)).intValue();
-            if (buffer[0] >> 4 == 4) { // IPv4, with the source at byte 12 and the destination at byte 16
-                forward(new Link(buffer[14], buffer[18]), Arrays.copyOf(buffer, length));
+            byte[] packet = Libc.read(device, 2_048);
+            if (packet[0] >> 4 == 4) { // IPv4, with the source at byte 12 and the destination at byte 16
+                forward(new Link(packet[14], packet[18]), packet);
             }
         }
     }
@@ -204,7 +200,7 @@ final class Network {
         }
         if (!isLost) {
             Future<?> unused = sender.schedule(
-                    () -> libc.write(device, packet, new NativeLong(packet.length)), delayNanos, TimeUnit.NANOSECONDS);
+                    () -> Libc.write(device, packet), delayNanos, TimeUnit.NANOSECONDS);
         }
     }
 

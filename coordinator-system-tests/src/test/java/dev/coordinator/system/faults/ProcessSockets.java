@@ -1,7 +1,6 @@
 package dev.coordinator.system.faults;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.NativeLong;
+import dev.coordinator.system.faults.Libc.SystemCallException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -12,19 +11,18 @@ import java.nio.file.Path;
 /** Sockets of a child process. They are closed from outside, so that the fault is the same for every language. */
 final class ProcessSockets {
 
-    private static final NativeLong PIDFD_OPEN = new NativeLong(434);
-    private static final NativeLong PIDFD_GETFD = new NativeLong(438);
+    private static final long PIDFD_OPEN = 434;
+    private static final long PIDFD_GETFD = 438;
     private static final int AF_UNIX = 1;
     private static final int SHUT_RDWR = 2;
-    private static final Libc LIBC = Libc.load();
 
     private ProcessSockets() {}
 
     static boolean areAccessible() {
         try {
-            LIBC.close(duplicate(ProcessHandle.current(), 2));
+            Libc.close(duplicate(ProcessHandle.current(), 2));
             return true;
-        } catch (LastErrorException refused) {
+        } catch (SystemCallException refused) {
             return false;
         }
     }
@@ -47,29 +45,29 @@ final class ProcessSockets {
         try {
             int socket = duplicate(process, descriptor);
             try {
-                return hasNamedUnixPeer(socket) && LIBC.shutdown(socket, SHUT_RDWR) == 0;
+                if (!hasNamedUnixPeer(socket)) {return false;}
+Libc.shutdown(socket, SHUT_RDWR);
+return true;
             } finally {
-                LIBC.close(socket);
+                Libc.close(socket);
             }
-        } catch (LastErrorException noConnection) {
+        } catch (SystemCallException noConnection) {
             return false;
         }
     }
 
     /** The socket pairs that runtimes use internally have no name. */
     private static boolean hasNamedUnixPeer(int socket) {
-        byte[] address = new byte[128];
-        int[] length = {address.length};
-        LIBC.getpeername(socket, address, length);
-        return ByteBuffer.wrap(address).order(ByteOrder.nativeOrder()).getShort() == AF_UNIX && length[0] > Short.BYTES;
+        byte[] address = Libc.peerAddress(socket);
+        return ByteBuffer.wrap(address).order(ByteOrder.nativeOrder()).getShort() == AF_UNIX && address.length > Short.BYTES;
     }
 
     private static int duplicate(ProcessHandle process, int descriptor) {
-        int pidfd = LIBC.syscall(PIDFD_OPEN, (int) process.pid(), 0).intValue();
+        int pidfd = Libc.syscall(PIDFD_OPEN, process.pid(), 0, 0);
         try {
-            return LIBC.syscall(PIDFD_GETFD, pidfd, descriptor, 0).intValue();
+            return Libc.syscall(PIDFD_GETFD, pidfd, descriptor, 0);
         } finally {
-            LIBC.close(pidfd);
+            Libc.close(pidfd);
         }
     }
 }
