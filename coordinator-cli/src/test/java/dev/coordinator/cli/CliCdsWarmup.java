@@ -126,7 +126,7 @@ final class CliCdsWarmup {
                 .filter(type -> type.getPackageName().matches(PACKAGES_OF_GROUPS))
                 .filter(type -> type.url().getPath().contains("coordctl.jar!"))
                 .forEach(type -> {
-                    Class<?> unused = type.load();
+                    var _ = type.load();
                 });
     }
 

@@ -236,7 +236,7 @@ class WatchTest {
 
     /** Counts from when the command waits for a message: the node may have the request before the command notes the time. */
     private void breakLater(StreamObserver<WatchResponse> stream, Throwable failure) {
-        CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> {
+        var _ = CompletableFuture.runAsync(() -> {
             await().until(() -> commandThread.getState() == Thread.State.WAITING);
             cli.time().advance(Duration.ofMillis(1_200));
             stream.onError(failure);

@@ -100,6 +100,7 @@ public record InstanceAttributes(
     }
 
     /** Opaque bytes that an instance reports, for operators and tools. */
+    @SuppressWarnings("AvoidCommonTypeNames") // It has the name of its field in the API.
     public static final class Info {
 
         public static final Info NONE = new Info(new byte[0]);

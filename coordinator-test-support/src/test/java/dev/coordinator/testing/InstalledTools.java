@@ -30,7 +30,7 @@ public final class InstalledTools {
     /** Skips the test if something else is missing. */
     public static void require(boolean isInstalled, String tool) {
         if (!isInstalled) {
-            Path unused = missing(tool);
+            var _ = missing(tool);
         }
     }
 

@@ -74,7 +74,7 @@ final class ManualTimeTest {
         record("late", SECOND.multipliedBy(3));
         record("first", SECOND);
         record("second", SECOND);
-        Future<?> unused = time.schedule(SECOND, () -> record("nested", SECOND));
+        var _ = time.schedule(SECOND, () -> record("nested", SECOND));
         time.schedule(SECOND, () -> done.add("cancelled")).cancel(false);
         record("at once", Duration.ZERO);
 
@@ -86,7 +86,7 @@ final class ManualTimeTest {
 
     @Test
     void taskThatFailsFailsTheTest() {
-        Future<?> unused = time.schedule(SECOND, () -> {
+        var _ = time.schedule(SECOND, () -> {
             throw new IllegalStateException("broken");
         });
 
@@ -164,7 +164,7 @@ final class ManualTimeTest {
 
     @Test
     void taskWithAFixedDelayPausesAfterEachRun() {
-        Future<?> unused = scheduler.scheduleWithFixedDelay(() -> done.add("run"), 0, 1, TimeUnit.SECONDS);
+        var _ = scheduler.scheduleWithFixedDelay(() -> done.add("run"), 0, 1, TimeUnit.SECONDS);
 
         assertThat(time.advanceToNextTimer()).isEqualTo(SECOND);
         time.awaitTimer(SECOND);
@@ -174,8 +174,7 @@ final class ManualTimeTest {
 
     @Test
     void schedulersCanBeAwaited() {
-        Future<?> unused =
-                scheduler.schedule(() -> scheduler.execute(() -> done.add("second step")), 1, TimeUnit.SECONDS);
+        var _ = scheduler.schedule(() -> scheduler.execute(() -> done.add("second step")), 1, TimeUnit.SECONDS);
 
         time.advance(SECOND);
         time.awaitSchedulers();
@@ -203,7 +202,7 @@ final class ManualTimeTest {
     }
 
     private void record(String name, Duration delay) {
-        Future<?> unused = time.schedule(delay, () -> done.add(name + " " + time.since(start)));
+        var _ = time.schedule(delay, () -> done.add(name + " " + time.since(start)));
     }
 
     private void assertEndsAfterASecond(Callable<Boolean> wait) {

@@ -62,7 +62,7 @@ public final class PostgresServer implements AutoCloseable {
     public void close() throws IOException {
         try {
             if (Files.exists(folder.resolve("data/postmaster.pid"))) {
-                String unused = run("pg_ctl", "stop", "--mode=immediate");
+                var _ = run("pg_ctl", "stop", "--mode=immediate");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -94,7 +94,7 @@ public final class PostgresServer implements AutoCloseable {
             Files.setOwner(passwordFile, user);
             Files.setOwner(folder, user);
         }
-        String unused = run(
+        var _ = run(
                 "initdb",
                 "--username=postgres",
                 "--pwfile=password",

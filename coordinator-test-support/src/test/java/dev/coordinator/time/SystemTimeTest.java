@@ -61,7 +61,7 @@ final class SystemTimeTest {
     void sharedTimerKeepsNoProcessAlive() {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
 
-        Future<?> unused = time.schedule(SHORT, () -> thread.complete(Thread.currentThread()));
+        var _ = time.schedule(SHORT, () -> thread.complete(Thread.currentThread()));
 
         assertThat(thread).succeedsWithin(PATIENCE).matches(Thread::isDaemon);
     }

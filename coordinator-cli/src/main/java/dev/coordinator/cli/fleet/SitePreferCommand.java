@@ -145,14 +145,13 @@ public final class SitePreferCommand extends NodePlanCommand {
         Optional<DrainStep> next = current.flatMap(pool -> nextStepAfterJobs(client, pool, ""));
         if (next.isPresent()) {
             DrainStep step = next.get();
-            switch (step.getKind()) {
+            current = switch (step.getKind()) {
                 case DRAIN_STEP_KIND_SKIP -> throw new PoolLeftException(reason(step));
-                case DRAIN_STEP_KIND_SWITCH_OVER ->
-                    current = switchOver(handovers, current.orElseThrow(), step.getSuccessor());
-                case DRAIN_STEP_KIND_WAIT -> current = handovers.awaitEnd();
+                case DRAIN_STEP_KIND_SWITCH_OVER -> switchOver(handovers, current.orElseThrow(), step.getSuccessor());
+                case DRAIN_STEP_KIND_WAIT -> handovers.awaitEnd();
                 case DRAIN_STEP_KIND_CORDON, DRAIN_STEP_KIND_UNCORDON, DRAIN_STEP_KIND_UNSPECIFIED, UNRECOGNIZED ->
                     throw new PoolLeftException("this coordctl can't " + step.getText());
-            }
+            };
         }
         String note = next.map(DrainStep::getWarning).orElse("");
         return current.flatMap(PoolMembers::primary)

@@ -228,7 +228,7 @@ final class ClusterClientTest {
         byte[] words = "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
         try (ServerSocket odd = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 ClusterClient clusterClient = cluster("127.0.0.1:" + odd.getLocalPort(), Duration.ofSeconds(3))) {
-            CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> {
+            var _ = CompletableFuture.runAsync(() -> {
                 while (!odd.isClosed()) {
                     try (Socket caller = odd.accept()) {
                         caller.getOutputStream().write(words);

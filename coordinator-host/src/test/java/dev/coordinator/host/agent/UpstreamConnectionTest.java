@@ -60,7 +60,7 @@ final class UpstreamConnectionTest {
                 loop.submit(upstream::close).get().forEach(ManagedChannel::shutdownNow);
             }
         } finally {
-            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 
@@ -95,7 +95,7 @@ final class UpstreamConnectionTest {
                 loop.submit(upstream::close).get().forEach(ManagedChannel::shutdownNow);
             }
         } finally {
-            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 

@@ -311,7 +311,7 @@ final class ComposeProjectTest {
         assertThatThrownBy(() -> {
                     group.inspect().start();
                     group.members().get(0).lookOutsideGate();
-                    List<String> unused = group.doubts();
+                    var _ = group.doubts();
                 })
                 .hasMessageContaining("(permission denied)")
                 .hasMessageNotContaining("hunter2");

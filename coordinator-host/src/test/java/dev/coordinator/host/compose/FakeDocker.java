@@ -69,7 +69,7 @@ public final class FakeDocker {
 
     /** The periodic check of the project that {@link #started} has returned. */
     void inspectAgain() throws IOException {
-        ServicePlan unused = group.inspect();
+        var _ = group.inspect();
     }
 
     ComposeProject started() throws IOException {

@@ -93,7 +93,7 @@ final class GroupRunnerTest {
             throw noThread;
         });
 
-        Registration unused = beginTerm(runner, 1, new CompletableFuture<>());
+        var _ = beginTerm(runner, 1, new CompletableFuture<>());
 
         assertThat(crash).succeedsWithin(PATIENCE).isSameAs(noThread);
     }
@@ -106,7 +106,7 @@ final class GroupRunnerTest {
         };
         mount.complete(null);
 
-        Registration unused = beginTerm(join(HangDetector.allOf(List.of())), 1, new CompletableFuture<>());
+        var _ = beginTerm(join(HangDetector.allOf(List.of())), 1, new CompletableFuture<>());
 
         assertThat(crash).succeedsWithin(PATIENCE, THROWABLE).hasCause(missingClass);
     }
@@ -149,7 +149,7 @@ final class GroupRunnerTest {
     private void joinAndRest() throws IOException {
         canWatch = true;
         mount.complete(null);
-        GroupRunner unused = join(HangDetector.allOf(List.of()));
+        var _ = join(HangDetector.allOf(List.of()));
         await().until(() -> {
             time.advance(Duration.ofMillis(100));
             return time.timers().stream().anyMatch(timer -> timer.compareTo(Duration.ofSeconds(10)) > 0);

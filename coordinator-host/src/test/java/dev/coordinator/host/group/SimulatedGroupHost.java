@@ -311,35 +311,36 @@ final class SimulatedGroupHost {
     }
 
     private void perform(GroupEffect effect) {
-        if (effect instanceof InspectGroup inspection) {
-            inspections++;
-            routineInspections += inspection.isRoutine() ? 1 : 0;
-            run(
-                    USUAL_COMMAND,
-                    () -> has(GroupFault.QUESTIONS_HANG) || has(GroupFault.MOUNT_HANGS),
-                    () -> new Inspected(refusal().map(text -> new StartObstacle(text, true))));
-        } else if (effect instanceof PrepareStart) {
-            runUntilStop(USUAL_COMMAND, () -> has(GroupFault.MOUNT_HANGS), this::refusal);
-        } else if (effect instanceof StartMember start) {
-            startMember(start.member());
-        } else if (effect instanceof AskMember question) {
-            questions++;
-            int member = question.member();
-            run(
-                    USUAL_COMMAND,
-                    () -> has(GroupFault.QUESTIONS_HANG),
-                    () -> new MemberResponded(member, Optional.of(stateOf(member))));
-        } else if (effect instanceof WatchLiveness watch) {
-            liveness = pool.setup.startPeriod().map(period -> new SimulatedLiveness(watch.attempt(), pool.now, period));
-        } else if (effect instanceof StopStrayWork stop) {
-            wasStopPlanned = stop.isPlanned();
-            run(USUAL_COMMAND, () -> false, this::runBackstop);
-        } else if (effect instanceof FailTerm failed) {
-            failure = Optional.of(failed.reason());
-        } else if (effect instanceof PublishReport report) {
-            client.publish(report);
-        } else {
-            pool.note(id + ": " + ((LogAlert) effect).text());
+        switch (effect) {
+            case InspectGroup inspection -> {
+                inspections++;
+                routineInspections += inspection.isRoutine() ? 1 : 0;
+                run(
+                        USUAL_COMMAND,
+                        () -> has(GroupFault.QUESTIONS_HANG) || has(GroupFault.MOUNT_HANGS),
+                        () -> new Inspected(refusal().map(text -> new StartObstacle(text, true))));
+            }
+            case PrepareStart _ -> runUntilStop(USUAL_COMMAND, () -> has(GroupFault.MOUNT_HANGS), this::refusal);
+            case StartMember start -> startMember(start.member());
+            case AskMember question -> {
+                questions++;
+                int member = question.member();
+                run(
+                        USUAL_COMMAND,
+                        () -> has(GroupFault.QUESTIONS_HANG),
+                        () -> new MemberResponded(member, Optional.of(stateOf(member))));
+            }
+            case WatchLiveness watch ->
+                liveness = pool.setup
+                        .startPeriod()
+                        .map(period -> new SimulatedLiveness(watch.attempt(), pool.now, period));
+            case StopStrayWork stop -> {
+                wasStopPlanned = stop.isPlanned();
+                run(USUAL_COMMAND, () -> false, this::runBackstop);
+            }
+            case FailTerm failed -> failure = Optional.of(failed.reason());
+            case PublishReport report -> client.publish(report);
+            case LogAlert alert -> pool.note(id + ": " + alert.text());
         }
     }
 

@@ -55,7 +55,7 @@ final class ProgramWorkTest implements HangDetector {
     }
 
     private ProgramWork join(ProgramWork work) {
-        Registration unused = work.reportTo(pool.membership());
+        var _ = work.reportTo(pool.membership());
         return work;
     }
 

@@ -83,7 +83,7 @@ final class TermStopTimesTest {
 
         assertThat(times.ofLease(0)).isEqualTo(provisional);
         remaining = Duration.ofSeconds(3);
-        StopDeadlines unused = times.ofLease(0);
+        var _ = times.ofLease(0);
         assertThat(readings).isEmpty();
 
         renew(5);

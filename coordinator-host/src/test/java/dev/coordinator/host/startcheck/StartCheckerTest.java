@@ -133,7 +133,7 @@ final class StartCheckerTest {
 
     private Job watch(StartNeed... needs) {
         Job job = new Job(List.of(needs));
-        var unused = checker.watch(job);
+        var _ = checker.watch(job);
         return job;
     }
 

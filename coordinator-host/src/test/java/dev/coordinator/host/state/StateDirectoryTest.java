@@ -307,7 +307,7 @@ class StateDirectoryTest {
             assertThat(program.getInputStream().read()).isEqualTo('\n');
             assertThat(mayBeginAtOnce(directory)).isTrue();
 
-            Incarnation unused = directory.recordNewIncarnation();
+            var _ = directory.recordNewIncarnation();
             assertThat(mayBeginAtOnce(directory)).isFalse();
         }
         Files.delete(state());

@@ -148,7 +148,7 @@ public final class LinkedNodes {
                     boolean fails = stopped.contains(to) || blocked.contains(List.of(from, to));
                     Optional<NodeInfo> info = fails ? Optional.empty() : infoOf(to);
                     Duration roundTrip = roundTrips.getOrDefault(Set.of(from, to), Duration.ofMillis(1));
-                    var unused = time.schedule(fails ? TIMEOUT : roundTrip, () -> callback.accept(info));
+                    var _ = time.schedule(fails ? TIMEOUT : roundTrip, () -> callback.accept(info));
                 }
             }
         }

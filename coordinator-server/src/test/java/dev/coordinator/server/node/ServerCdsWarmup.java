@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ final class ServerCdsWarmup {
                 TIME.sleep(RETRY_DELAY);
             }
         }
-        var unused = HandoverRehearsal.run();
+        var _ = HandoverRehearsal.run();
         // At least one of these is a follower.
         for (int node = SECURED_NODE + 1; node < NODES; node++) {
             WarmupHandovers.inSession(HOST, api.get(node));
@@ -126,7 +127,8 @@ final class ServerCdsWarmup {
 
     private static boolean answers(int http, int api) throws InterruptedException {
         try {
-            URL url = new URL("http://" + HOST + ":" + http + "/v1/pools/training/instances/a:checkIn");
+            URL url = URI.create("http://" + HOST + ":" + http + "/v1/pools/training/instances/a:checkIn")
+                    .toURL();
             HttpURLConnection request = (HttpURLConnection) url.openConnection();
             request.setConnectTimeout(Math.toIntExact(ATTEMPT_TIMEOUT.toMillis()));
             request.setReadTimeout(Math.toIntExact(ATTEMPT_TIMEOUT.toMillis()));

@@ -47,7 +47,7 @@ final class WarmupCall {
             LeaseServiceGrpc.LeaseServiceBlockingV2Stub leases = LeaseServiceGrpc.newBlockingV2Stub(channel)
                     .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
             CheckInRequest.Builder request = CheckInRequest.newBuilder().setPool("training");
-            var unused = leases.checkIn(request.setInstanceId("b").build());
+            var _ = leases.checkIn(request.setInstanceId("b").build());
             BlockingClientCall<SessionRequest, SessionResponse> session = leases.session();
             request.setInstanceId("c" + port).setIncarnation(1).setSeq(time.millis());
             return session.write(SessionRequest.newBuilder()

@@ -45,7 +45,7 @@ final class WarmupHandovers {
                     "session-" + port);
             CheckInResponse a = instances.checkIn(CheckInRequest.newBuilder().setInstanceId("a"));
             CheckInResponse b = instances.checkIn(CheckInRequest.newBuilder().setInstanceId("b"));
-            var unused = PoolOperationsServiceGrpc.newBlockingV2Stub(channel)
+            var _ = PoolOperationsServiceGrpc.newBlockingV2Stub(channel)
                     .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .switchOver(SwitchOverRequest.newBuilder()
                             .setPool(instances.pool)

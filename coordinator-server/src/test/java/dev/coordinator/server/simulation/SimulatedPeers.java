@@ -51,7 +51,7 @@ final class SimulatedPeers implements PeerTransport {
         for (SimulatedNode receiver : cluster.nodes()) {
             if (receiver != sender) {
                 cluster.deliver(
-                        sender, receiver, () -> cluster.service(receiver).handle(message, unused -> {}));
+                        sender, receiver, () -> cluster.service(receiver).handle(message, _ -> {}));
             }
         }
     }

@@ -119,7 +119,7 @@ final class ElectionCluster implements AutoCloseable {
             assertThat(standby.elected()).as("the standby's work").isNotDone();
             long begin = primary.shutDown();
             long nanos = workBeginOf(standby) - begin;
-            long unused = standby.shutDown();
+            var _ = standby.shutDown();
             return nanos;
         }
 
@@ -132,7 +132,7 @@ final class ElectionCluster implements AutoCloseable {
             var operations =
                     PoolOperationsServiceGrpc.newBlockingStub(operator.get()).withDeadlineAfter(1, TimeUnit.MINUTES);
             long begin = System.nanoTime();
-            var unused = operations.switchOver(
+            var _ = operations.switchOver(
                     SwitchOverRequest.newBuilder().setPool(name).build());
             long nanos = workBeginOf(standby) - begin;
             List.of(primary, standby).forEach(ElectionClient::shutDown);

@@ -69,7 +69,7 @@ final class EtcdElectionClient implements ElectionClient {
         long begin = System.nanoTime();
         try {
             if (campaign.isDone()) {
-                byte[] unused = ask(ComparisonProtocol.resign(), ComparisonProtocol.resign(campaign.join()));
+                var _ = ask(ComparisonProtocol.resign(), ComparisonProtocol.resign(campaign.join()));
             }
         } finally {
             channel.shutdownNow();

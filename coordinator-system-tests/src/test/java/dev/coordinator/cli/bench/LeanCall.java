@@ -58,7 +58,7 @@ final class LeanCall<Q, A> extends ClientCall<Q, A> {
         });
         handshake.addListener(ended -> {
             if (ended.isSuccess()) {
-                var unused = new Http2StreamChannelBootstrap(socket)
+                var _ = new Http2StreamChannelBootstrap(socket)
                         .handler(new ResponseReader(listener))
                         .open(stream);
             } else {
@@ -94,7 +94,7 @@ final class LeanCall<Q, A> extends ClientCall<Q, A> {
     private void write(Http2StreamFrame frame) {
         stream.addListener(opened -> {
             if (opened.isSuccess()) {
-                var unused = stream.getNow().write(frame);
+                var _ = stream.getNow().write(frame);
                 socket.eventLoop().execute(stream.getNow()::flush);
             }
         });
@@ -132,7 +132,7 @@ final class LeanCall<Q, A> extends ClientCall<Q, A> {
                                 trailers.headers().get("grpc-message", "").toString());
                 // Later, because a stream that both sides have ended closes without a reset.
                 context.executor().execute(() -> {
-                    var unused = context.close();
+                    var _ = context.close();
                 });
             }
         }

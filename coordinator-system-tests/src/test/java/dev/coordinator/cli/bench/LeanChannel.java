@@ -83,7 +83,7 @@ final class LeanChannel extends ManagedChannel {
 
     @Override
     public ManagedChannel shutdownNow() {
-        var unused = socket.close();
+        var _ = socket.close();
         return this;
     }
 
@@ -107,7 +107,7 @@ final class LeanChannel extends ManagedChannel {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

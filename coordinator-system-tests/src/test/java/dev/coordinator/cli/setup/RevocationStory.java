@@ -369,7 +369,7 @@ final class RevocationStory {
                 machine.start();
             }
         }
-        boolean unused = addWaitingNodes();
+        var _ = addWaitingNodes();
         runSeconds(4);
     }
 

@@ -115,7 +115,7 @@ final class DemoSite implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 return;
             }
-            var unused = timer.schedule(this::checkIn, pause, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::checkIn, pause, TimeUnit.MILLISECONDS);
         }
 
         private String request() {

@@ -107,8 +107,7 @@ final class Debugger {
                         .filter(event -> event instanceof BreakpointEvent && event.request() != null)
                         .map(event -> ((ThreadHolder) event.request().getProperty(ThreadHolder.class)).hold())
                         .toArray(CompletableFuture<?>[]::new);
-                CompletableFuture<?> unused =
-                        CompletableFuture.allOf(releases).thenRun(() -> unlessEnded(stopped::resume));
+                var _ = CompletableFuture.allOf(releases).thenRun(() -> unlessEnded(stopped::resume));
             }
         } catch (InterruptedException | VMDisconnectedException ended) {
             Thread.currentThread().interrupt();

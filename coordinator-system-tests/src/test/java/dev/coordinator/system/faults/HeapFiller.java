@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -40,7 +39,7 @@ public final class HeapFiller {
     }
 
     public static void premain(String flag) {
-        Future<?> unused = Executors.newSingleThreadScheduledExecutor(task -> {
+        var _ = Executors.newSingleThreadScheduledExecutor(task -> {
                     Thread thread = new Thread(task, "heap-filler");
                     thread.setDaemon(true);
                     return thread;

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -125,7 +124,7 @@ final class LeaderLossFigures {
                 for (int node : followers) {
                     CheckInProbe probe = new CheckInProbe(client, nodes.http(node));
                     probes.add(probe);
-                    Future<?> unused = threads.scheduleWithFixedDelay(
+                    var _ = threads.scheduleWithFixedDelay(
                             () -> probe.checkIn("probe-" + node), 0, PROBE_MILLIS, TimeUnit.MILLISECONDS);
                 }
                 await("a new leader")

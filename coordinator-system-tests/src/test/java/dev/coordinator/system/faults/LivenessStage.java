@@ -198,7 +198,7 @@ final class LivenessStage extends NodeStage {
 
     /** Appends an entry, and doesn't wait for a quorum. */
     void appendEntry(int leader) {
-        var unused = LeaseServiceGrpc.newFutureStub(nodes.rawChannel(leader))
+        var _ = LeaseServiceGrpc.newFutureStub(nodes.rawChannel(leader))
                 .withDeadlineAfter(1, TimeUnit.SECONDS)
                 .checkIn(CheckInRequest.newBuilder()
                         .setPool(POOL)

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +19,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -199,8 +197,7 @@ final class Network {
             }
         }
         if (!isLost) {
-            Future<?> unused = sender.schedule(
-                    () -> Libc.write(device, packet), delayNanos, TimeUnit.NANOSECONDS);
+            var _ = sender.schedule(() -> Libc.write(device, packet), delayNanos, TimeUnit.NANOSECONDS);
         }
     }
 

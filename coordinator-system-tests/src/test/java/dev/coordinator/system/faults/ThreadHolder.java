@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +44,7 @@ final class ThreadHolder implements AutoCloseable {
         }
         CompletableFuture<Void> due = new CompletableFuture<>();
         try {
-            Future<?> unused = timer.schedule(() -> due.complete(null), delay.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> due.complete(null), delay.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException isClosed) {
             return closed;
         }

@@ -96,7 +96,7 @@ final class HostileProcess implements AutoCloseable {
     /** Computes for about as long as a round of hostile traffic. */
     private static void compute(TargetNode ignored) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(300);
-        long unused = IntStream.range(0, Runtime.getRuntime().availableProcessors())
+        var _ = IntStream.range(0, Runtime.getRuntime().availableProcessors())
                 .parallel()
                 .mapToLong(processor -> {
                     long turns = 0;

@@ -29,7 +29,7 @@ final class BackupResponseStreamTest {
     void callerThatReadsNothingIsEndedAndTheWriterStops() {
         BackupResponseStream stream = new BackupResponseStream(caller, TIMEOUT.toNanos(), time);
         stream.start();
-        var unused = CompletableFuture.runAsync(() -> {
+        var _ = CompletableFuture.runAsync(() -> {
             time.awaitTimer(TIMEOUT);
             time.advance(TIMEOUT);
         });
