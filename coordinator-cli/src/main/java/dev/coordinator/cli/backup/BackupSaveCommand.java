@@ -1,6 +1,5 @@
 package dev.coordinator.cli.backup;
 
-import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordValidator;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.CommonOptions;
@@ -14,6 +13,7 @@ import dev.coordinator.command.connection.CallResult;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.common.backup.BackupFraming;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.v1.BackupServiceGrpc;
@@ -278,10 +278,10 @@ public final class BackupSaveCommand extends CliCommand {
             try {
                 validator.accept(piece.getRecord());
                 if (bytes == 0) {
-                    RecordFraming.writeMagic(out);
+                    BackupFraming.writeMagic(out);
                     bytes = FRAME_BYTES;
                 }
-                RecordFraming.write(piece.getRecord(), out);
+                BackupFraming.write(piece.getRecord(), out);
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }

@@ -2,7 +2,7 @@ package dev.coordinator.cli.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.Timestamps;
-import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
+import dev.coordinator.common.backup.BackupFraming;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
@@ -20,9 +20,9 @@ record StoredBackup(Path file, BackupHeader header, BackupEnd end) {
     static StoredBackup read(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             DataInputStream in = new DataInputStream(Channels.newInputStream(channel));
-            RecordFraming.requireMagic(in);
+            VerifiedBackup.requireMagic(in);
             BackupRecord first =
-                    RecordFraming.read(in).filter(BackupRecord::hasHeader).orElseThrow(RecordFraming::damaged);
+                    BackupFraming.read(in).filter(BackupRecord::hasHeader).orElseThrow(VerifiedBackup::damaged);
             long lastAt = channel.position();
             while (channel.position() < channel.size()) {
                 lastAt = channel.position();
@@ -31,10 +31,10 @@ record StoredBackup(Path file, BackupHeader header, BackupEnd end) {
             }
             channel.position(lastAt);
             BackupRecord last =
-                    RecordFraming.read(in).filter(BackupRecord::hasEnd).orElseThrow(RecordFraming::damaged);
+                    BackupFraming.read(in).filter(BackupRecord::hasEnd).orElseThrow(VerifiedBackup::damaged);
             return new StoredBackup(file, first.getHeader(), last.getEnd());
         } catch (EOFException | InvalidProtocolBufferException _) {
-            throw RecordFraming.damaged();
+            throw VerifiedBackup.damaged();
         }
     }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.KeyValueList;
 import dev.coordinator.command.text.Style;
+import dev.coordinator.common.backup.BackupFraming;
 import dev.coordinator.common.backup.RestoreChecks;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.BackupEnd;
@@ -16,14 +17,11 @@ import dev.coordinator.v1.BackupSource;
 import dev.coordinator.v1.BackupTokens;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** Backup file whose records and checksums were verified. */
@@ -40,16 +38,16 @@ public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens
     public static VerifiedBackup verify(Path file) throws IOException {
         RecordValidator validator = new RecordValidator();
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-            RecordFraming.requireMagic(in);
-            for (Optional<BackupRecord> record = RecordFraming.read(in);
+            requireMagic(in);
+            for (Optional<BackupRecord> record = BackupFraming.read(in);
                     record.isPresent();
-                    record = RecordFraming.read(in)) {
+                    record = BackupFraming.read(in)) {
                 validator.accept(record.get());
             }
         } catch (EOFException cut) {
             throw validator.truncated();
         } catch (InvalidProtocolBufferException unreadable) {
-            throw RecordFraming.damaged();
+            throw damaged();
         }
         return new VerifiedBackup(file, validator.requireComplete(), validator.tokens(), Files.size(file));
     }
@@ -96,55 +94,14 @@ public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens
                 + ", highest epoch " + Long.toUnsignedString(header.getHighestEpoch());
     }
 
-    /**
-     * Framing of records in a backup file: eight magic bytes, then each record after its length (four bytes) and before
-     * its CRC-32C (four bytes).
-     */
-    static final class RecordFraming {
-
-        private static final byte[] MAGIC = "COORDBAK".getBytes(StandardCharsets.US_ASCII);
-        private static final int MAX_RECORD = 1 << 20;
-
-        private RecordFraming() {}
-
-        static void writeMagic(DataOutputStream out) throws IOException {
-            out.write(MAGIC);
+    static void requireMagic(DataInputStream in) throws IOException {
+        if (!BackupFraming.readMagic(in)) {
+            throw new InvalidBackupException("it is not a Coordinator backup");
         }
+    }
 
-        static void write(BackupRecord record, DataOutputStream out) throws IOException {
-            byte[] message = record.toByteArray();
-            out.writeInt(message.length);
-            out.write(message);
-            out.writeInt(Hashing.crc32c().hashBytes(message).asInt());
-        }
-
-        static void requireMagic(DataInputStream in) throws IOException {
-            if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
-                throw new InvalidBackupException("it is not a Coordinator backup");
-            }
-        }
-
-        /** Reads the next record; empty at the end of the file. */
-        static Optional<BackupRecord> read(DataInputStream in) throws IOException {
-            int first = in.read();
-            if (first < 0) {
-                return Optional.empty();
-            }
-            int length = first << 24 | in.readUnsignedByte() << 16 | in.readUnsignedShort();
-            if (length < 0 || length > MAX_RECORD) {
-                throw damaged();
-            }
-            byte[] message = new byte[length];
-            in.readFully(message);
-            if (in.readInt() != Hashing.crc32c().hashBytes(message).asInt()) {
-                throw damaged();
-            }
-            return Optional.of(BackupRecord.parseFrom(message));
-        }
-
-        static InvalidBackupException damaged() {
-            return new InvalidBackupException("it is damaged: a checksum doesn't match; use another copy");
-        }
+    static InvalidBackupException damaged() {
+        return new InvalidBackupException("it is damaged: a checksum doesn't match; use another copy");
     }
 
     /** Validator for the records of a backup in their order: a header, parts, and an end with their checksum. */

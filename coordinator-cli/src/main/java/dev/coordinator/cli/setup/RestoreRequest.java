@@ -7,7 +7,7 @@ import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.common.backup.RestoreChecks;
-import dev.coordinator.common.text.RestoreDigest;
+import dev.coordinator.common.backup.RestoredClusterId;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.v1.BackupTokens;
 import java.io.IOException;
@@ -108,7 +108,8 @@ final class RestoreRequest {
         String fingerprint =
                 MoreFiles.asByteSource(backup).hash(Hashing.sha256()).toString();
         return Optional.of(new PreparedRestore(
-                "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow),
+                RestoredClusterId.of(fingerprint, nowMillis, epochFloor, unsafeNow)
+                        .text(),
                 verified.tokens(),
                 RestoreChecks.clockWarning(verified.header().getSavedTime().getSeconds() * 1_000, nowMillis)));
     }

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.RandomDamage;
 import dev.coordinator.cli.backup.VerifiedBackup.InvalidBackupException;
-import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
 import dev.coordinator.command.text.TextLayout;
+import dev.coordinator.common.backup.BackupFraming;
 import dev.coordinator.testing.SearchDepth;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
@@ -125,7 +125,7 @@ final class VerifiedBackupTest {
     private static byte[] framed(List<byte[]> records) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        RecordFraming.writeMagic(out);
+        BackupFraming.writeMagic(out);
         for (byte[] record : records) {
             CRC32C crc = new CRC32C();
             crc.update(record);

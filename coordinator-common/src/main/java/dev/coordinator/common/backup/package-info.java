@@ -1,4 +1,4 @@
-/** Checks of a backup, which {@code coordctl} makes when it verifies one, and a node when it restores one. */
+/** What {@code coordctl} and a node share about a backup: its framing, its checks, and the id of its restore. */
 @NullMarked
 package dev.coordinator.common.backup;
 

@@ -174,4 +174,13 @@ public final class DurableFiles {
         crc.update(lines.getBytes(StandardCharsets.UTF_8));
         return String.format("%08x", crc.getValue());
     }
+
+    /** The absolute path if it exists, or else the nearest folder above it that does. */
+    public static Path nearestExisting(Path path) {
+        Path place = path.toAbsolutePath();
+        while (!Files.exists(place) && place.getParent() != null) {
+            place = place.getParent();
+        }
+        return place;
+    }
 }

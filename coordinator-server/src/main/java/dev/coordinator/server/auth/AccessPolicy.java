@@ -120,15 +120,12 @@ final class AccessPolicy {
 
     CredentialStatus fromAuthorizationHeader(String header, String source, boolean wasValid) {
         if (header.length() > MAX_TOKEN_CHARACTERS) {
-            return CredentialStatus.invalid(
-                    this,
-                    AuthenticationFailure.badCredential("the Authorization header must have at most "
-                            + MAX_TOKEN_CHARACTERS + " characters, not " + header.length()));
+            return badCredential("the Authorization header must have at most " + MAX_TOKEN_CHARACTERS
+                    + " characters, not " + header.length());
         }
         Optional<String> token = token(header);
         if (token.isEmpty()) {
-            return CredentialStatus.invalid(
-                    this, AuthenticationFailure.badCredential("the Authorization header must be Bearer and a token"));
+            return badCredential("the Authorization header must be Bearer and a token");
         }
         TokenHash hash = TokenHash.of(token.get());
         Optional<TokenEntry> known = findToken(hash);
@@ -164,13 +161,11 @@ final class AccessPolicy {
         try {
             Optional<SignedJWT> parsed = accessRules.issuers().isEmpty() ? Optional.empty() : TokenIssuer.parse(token);
             if (parsed.isEmpty()) {
-                return CredentialStatus.invalid(
-                        this, AuthenticationFailure.badCredential("the token is unknown or was removed"));
+                return badCredential("the token is unknown or was removed");
             }
             TokenIssuer issuer = accessRules.issuers().get(TokenIssuer.issuerOf(parsed.get()));
             if (issuer == null) {
-                return CredentialStatus.invalid(
-                        this, AuthenticationFailure.badCredential("the token's issuer is unknown"));
+                return badCredential("the token's issuer is unknown");
             }
             // The claims come first: rejecting an expired token then costs its address no signature check.
             TokenIssuer.TokenClaims verified = issuer.checkClaims(parsed.get(), claimVariables);
@@ -179,15 +174,13 @@ final class AccessPolicy {
                 return CredentialStatus.invalid(this, unsigned.get());
             }
             if (accessRules.listedPrincipals().contains(verified.principal().name())) {
-                return CredentialStatus.invalid(
-                        this, nameIsListed(verified.principal().name()));
+                return nameIsListed(verified.principal().name());
             }
             return cache(statusByToken, hash, accept(verified.principal(), "jwt", verified.expiresAtMillis()));
         } catch (TokenIssuer.BadTokenException e) {
             return CredentialStatus.invalid(this, e.failure());
         } catch (ParseException _) {
-            return CredentialStatus.invalid(
-                    this, AuthenticationFailure.badCredential("the token's claims can't be read"));
+            return badCredential("the token's claims can't be read");
         }
     }
 
@@ -224,8 +217,12 @@ final class AccessPolicy {
     }
 
     /** An issuer of tokens or certificates must not be able to impersonate the principals that the file lists. */
-    private static AuthenticationFailure nameIsListed(String name) {
-        return AuthenticationFailure.badCredential("the name " + name + " belongs to a principal in the access file");
+    private CredentialStatus nameIsListed(String name) {
+        return badCredential("the name " + name + " belongs to a principal in the access file");
+    }
+
+    private CredentialStatus badCredential(String message) {
+        return CredentialStatus.invalid(this, AuthenticationFailure.badCredential(message));
     }
 
     /** Empty: no rule matches. */
@@ -242,7 +239,7 @@ final class AccessPolicy {
                         .flatMap(rule -> rule.principalFor(names).stream())
                         .findFirst()
                         .map(made -> accessRules.listedPrincipals().contains(made)
-                                ? CredentialStatus.invalid(this, nameIsListed(made))
+                                ? nameIsListed(made)
                                 : accept(Principal.named(made), "certificate", Long.MAX_VALUE)))
                 .map(status -> cache(statusByCertificate, names, status));
     }
@@ -253,8 +250,7 @@ final class AccessPolicy {
 
     private CredentialStatus accept(Principal principal, String kind, long expiresAtMillis) {
         if (Glob.anyMatches(accessRules.revoked(), principal.name())) {
-            return CredentialStatus.invalid(
-                    this, AuthenticationFailure.badCredential(principal.name() + " is revoked"));
+            return badCredential(principal.name() + " is revoked");
         }
         GrantedPermissions granted =
                 principal.claims().isEmpty() ? cachedPermissions(principal) : computePermissions(principal);

@@ -57,4 +57,15 @@ public record Glob(List<String> parts) {
         }
         return false;
     }
+
+    /** The text with which all matching names begin. */
+    public String prefix() {
+        return parts.getFirst();
+    }
+
+    /** In the format of {@link #parse}. */
+    @Override
+    public String toString() {
+        return String.join("*", parts);
+    }
 }

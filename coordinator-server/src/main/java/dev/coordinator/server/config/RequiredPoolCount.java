@@ -9,17 +9,17 @@ import java.util.stream.Collectors;
 /** Count of the required pools that have no primary, added up pool by pool. Not thread-safe. */
 public final class RequiredPoolCount {
 
-    private final List<PoolPattern> patterns;
+    private final List<Glob> patterns;
 
     /** Only patterns that a pool has matched. */
-    private final Map<PoolPattern, Integer> withoutPrimary = new HashMap<>();
+    private final Map<Glob, Integer> withoutPrimary = new HashMap<>();
 
     public RequiredPoolCount(RequiredPools required) {
         this.patterns = required.patterns();
     }
 
     public void add(PoolName pool, boolean hasPrimary) {
-        for (PoolPattern pattern : patterns) {
+        for (Glob pattern : patterns) {
             if (pattern.matches(pool.value())) {
                 withoutPrimary.merge(pattern, hasPrimary ? 0 : 1, Integer::sum);
             }
@@ -29,6 +29,6 @@ public final class RequiredPoolCount {
     /** By pattern. A pattern that matches no pool counts as one pool without a primary. */
     public Map<String, Integer> byPattern() {
         return patterns.stream()
-                .collect(Collectors.toMap(PoolPattern::text, pattern -> withoutPrimary.getOrDefault(pattern, 1)));
+                .collect(Collectors.toMap(Glob::toString, pattern -> withoutPrimary.getOrDefault(pattern, 1)));
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  *
  * @param patterns in the order of the configuration
  */
-public record RequiredPools(List<PoolPattern> patterns) {
+public record RequiredPools(List<Glob> patterns) {
 
     public static final RequiredPools NONE = new RequiredPools(List.of());
 
@@ -34,8 +34,7 @@ public record RequiredPools(List<PoolPattern> patterns) {
         return !texts.isEmpty()
                         && texts.size() <= MAX_PATTERNS
                         && texts.stream().allMatch(RequiredPools::isPattern)
-                ? Optional.of(
-                        new RequiredPools(texts.stream().map(PoolPattern::parse).toList()))
+                ? Optional.of(new RequiredPools(texts.stream().map(Glob::parse).toList()))
                 : Optional.empty();
     }
 
@@ -49,13 +48,13 @@ public record RequiredPools(List<PoolPattern> patterns) {
     }
 
     public boolean contains(String pool) {
-        return patterns.stream().anyMatch(pattern -> pattern.matches(pool));
+        return Glob.anyMatches(patterns, pool);
     }
 
     /** In the format of {@link #parse}. */
     String text() {
         return patterns.isEmpty()
                 ? NO_PATTERN
-                : patterns.stream().map(PoolPattern::text).collect(Collectors.joining(","));
+                : patterns.stream().map(Glob::toString).collect(Collectors.joining(","));
     }
 }

@@ -20,6 +20,7 @@ import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.LastKnownState;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.time.Time;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -220,18 +221,14 @@ public final class DnsServer implements AutoCloseable {
             pending.decrementAndGet();
             return;
         }
-        stateReader.readLinearizable(LeaseStateMachine::pools, new StateReader.ReadCallback<Integer>() {
-            @Override
-            public void succeeded(long logIndex, Integer pools) {
-                pending.decrementAndGet();
-                answer.run();
-            }
-
-            @Override
-            public void failed(CommandFailure commandFailure) {
-                pending.decrementAndGet();
-            }
-        });
+        stateReader.readLinearizable(
+                LeaseStateMachine::pools,
+                ReadCallback.of(
+                        (_, _) -> {
+                            pending.decrementAndGet();
+                            answer.run();
+                        },
+                        _ -> pending.decrementAndGet()));
     }
 
     private boolean mayRead(String client, String pool) {
@@ -245,7 +242,7 @@ public final class DnsServer implements AutoCloseable {
 
     private void read(PoolQuestion question, long retryUntilNanos, CompletableFuture<DnsAnswer> reply) {
         long beganNanos = time.nanoTime();
-        stateReader.readLinearizable(question::read, new StateReader.ReadCallback<Optional<List<MatchingInstance>>>() {
+        stateReader.readLinearizable(question::read, new ReadCallback<Optional<List<MatchingInstance>>>() {
             @Override
             public void succeeded(long logIndex, Optional<List<MatchingInstance>> found) {
                 long ageMillis = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - beganNanos) + 1;

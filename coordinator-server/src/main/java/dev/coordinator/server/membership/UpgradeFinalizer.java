@@ -12,6 +12,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -150,17 +151,9 @@ public final class UpgradeFinalizer {
     }
 
     private void readRules() {
-        state.readStale(AppliedRules::of, new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, AppliedRules rules) {
-                applied = Optional.of(rules);
-            }
-
-            @Override
-            public void failed(CommandFailure failure) {
-                // The next tick reads again.
-            }
-        });
+        state.readStale(AppliedRules::of, ReadCallback.of((_, rules) -> applied = Optional.of(rules), _ -> {
+            // The next tick reads again.
+        }));
     }
 
     private void save() {

@@ -14,7 +14,6 @@ import java.util.Set;
 /** Metrics of changes to pools and leases, counted by the leader. */
 public final class LeaseMetrics {
 
-    private static final double MILLIS_PER_SECOND = 1000;
     private static final double[] UPPER_BOUNDS_SECONDS = {0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 120, 300, 600, 3600};
     private static final double[] UPPER_BOUNDS_RATIO = {0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1};
 
@@ -73,7 +72,7 @@ public final class LeaseMetrics {
         for (Change change : decided) {
             counter(change.kind(), change.cause()).inc();
             if (change.kind() == ChangeKind.GRANTED && change.cause() != ChangeCause.FIRST) {
-                withoutPrimary.observe(change.vacantForMillis() / MILLIS_PER_SECOND);
+                withoutPrimary.observe(Unit.millisToSeconds(change.vacantForMillis()));
             }
         }
     }

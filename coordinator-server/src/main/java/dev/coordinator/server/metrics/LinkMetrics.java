@@ -1,6 +1,7 @@
 package dev.coordinator.server.metrics;
 
 import dev.coordinator.server.metrics.MetricFactory.Point;
+import io.prometheus.metrics.model.snapshots.Unit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -8,8 +9,6 @@ import java.util.function.Function;
 
 /** Metrics of this node's links, and of the sites. They are set before each scrape. Thread-safe. */
 public final class LinkMetrics {
-
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private volatile Optional<Duration> electionTimeout = Optional.empty();
     private volatile List<MeasuredLink> links = List.of();
@@ -82,7 +81,7 @@ public final class LinkMetrics {
     }
 
     private static double seconds(Duration duration) {
-        return duration.toNanos() / NANOS_PER_SECOND;
+        return Unit.nanosToSeconds(duration.toNanos());
     }
 
     public void updateLinks(Duration timeout, List<MeasuredLink> measured) {

@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 /** Metrics of the replicated state as this node has applied it. Every node reports all pools and instances. */
 public final class StateMetrics {
 
-    private static final double MILLIS_PER_SECOND = 1000;
-
     /** Users' alerts on coordinator_job_findings expect these kinds and no others. */
     private static final List<String> COUNTED_JOB_FINDINGS =
             List.of("overdue", "interrupted", "missed", "failed", "unreadable");
@@ -116,7 +114,7 @@ public final class StateMetrics {
      * @param time cluster time of the counts
      */
     public void update(StateStatistics stateStatistics, ClusterTime time) {
-        clusterTime.set(time.millis() / MILLIS_PER_SECOND);
+        clusterTime.set(Unit.millisToSeconds(time.millis()));
         pool.update(
                 stateStatistics.firstPools(),
                 stateStatistics.firstPools().isEmpty()

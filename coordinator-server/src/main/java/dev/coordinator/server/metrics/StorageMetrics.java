@@ -10,7 +10,6 @@ import java.util.Optional;
 public final class StorageMetrics {
 
     private static final double[] UPPER_BOUNDS_SECONDS = {0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300};
-    private static final double MILLIS_PER_SECOND = 1000;
 
     private final DistributionDataPoint writes;
     private final DistributionDataPoint taking;
@@ -51,7 +50,7 @@ public final class StorageMetrics {
         metrics.optionalGauge(
                 "coordinator_snapshot_timestamp_seconds",
                 "Time at which the latest snapshot was written, by this machine's clock.",
-                () -> latest.map(each -> each.writtenAtMillis() / MILLIS_PER_SECOND));
+                () -> latest.map(each -> Unit.millisToSeconds(each.writtenAtMillis())));
     }
 
     /** Records a write to the log. */

@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 public final class WebhookMetrics implements DeliveryMetrics {
 
     private static final String WEBHOOK = "webhook";
-    private static final double NANOS_PER_SECOND = 1e9;
     private static final double[] UPPER_BOUNDS_SECONDS = {0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30};
 
     private final MetricFactory metrics;
@@ -61,8 +60,8 @@ public final class WebhookMetrics implements DeliveryMetrics {
                 "Age of the oldest event in the queue; 0 if the queue is empty.",
                 WEBHOOK,
                 () -> queueStatus.get().stream()
-                        .map(each ->
-                                MetricFactory.Point.of(each.webhook().value(), each.oldestNanos() / NANOS_PER_SECOND)));
+                        .map(each -> MetricFactory.Point.of(
+                                each.webhook().value(), Unit.nanosToSeconds(each.oldestNanos()))));
         metrics.labeledGauge(
                 "coordinator_webhook_failing",
                 "1 if the latest delivery attempt failed, else 0.",
@@ -90,7 +89,7 @@ public final class WebhookMetrics implements DeliveryMetrics {
     @Override
     public void attemptEnded(WebhookName webhook, AttemptOutcome outcome, long nanos) {
         deliveries.labelValues(webhook.value(), CheckInMetrics.label(outcome)).inc();
-        duration.labelValues(webhook.value()).observe(nanos / NANOS_PER_SECOND);
+        duration.labelValues(webhook.value()).observe(Unit.nanosToSeconds(nanos));
     }
 
     @Override

@@ -9,8 +9,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.node.command.ServerInvocation;
-import dev.coordinator.server.node.command.ServerVersion;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.runtime.NodeRunner;
 import dev.coordinator.server.raft.DataDirectory;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,15 +26,12 @@ import picocli.CommandLine;
 /** Runs a cluster of one node in this process, for development and tests. */
 @CommandLine.Command(
         name = "dev",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Run a single node on loopback without configuration, for development and tests.",
             "",
             "It runs the same code as in production, without replication."
         })
-public final class DevCommand implements Callable<Integer> {
+public final class DevCommand extends NodeCommand {
 
     private static final String CLUSTER = "dev";
 
@@ -74,9 +69,6 @@ public final class DevCommand implements Callable<Integer> {
                     + " and no authentication: every caller may do everything.")
     private boolean onAllInterfaces;
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
         if (data != null) {
@@ -95,7 +87,7 @@ public final class DevCommand implements Callable<Integer> {
         DefaultLease defaultLease = defaultLease();
         requireOwn(folder, configuration.node().id());
         LoggingSetup.apply(configuration.log());
-        return new NodeRunner(configuration, defaultLease, ServerInvocation.timeOf(spec))
+        return new NodeRunner(configuration, defaultLease, time())
                 .runUntilStopped(
                         () -> bootstrapIfNew(folder, configuration), () -> printUsageHints(configuration), afterwards);
     }
@@ -107,14 +99,14 @@ public final class DevCommand implements Callable<Integer> {
         long millis = DurationText.parse(leaseTtl)
                 .filter(ttl -> ttl.compareTo(Duration.ofMillis(StatedLease.MIN_MILLIS)) >= 0
                         && ttl.compareTo(Duration.ofMillis(StatedLease.MAX_MILLIS)) <= 0)
-                .orElseThrow(() -> new CommandLine.ParameterException(
-                        spec.commandLine(), "--lease-ttl must be a duration from 1s to 3h, not \"" + leaseTtl + '"'))
+                .orElseThrow(
+                        () -> wrongArguments("--lease-ttl must be a duration from 1s to 3h, not \"" + leaseTtl + '"'))
                 .toMillis();
         return new DefaultLease(millis);
     }
 
     private void printUsageHints(NodeConfiguration configuration) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         out.printf(
                 "Development node listens on %s. Data: %s%n",
                 configuration.api().listen(), configuration.node().dataDir());
@@ -153,10 +145,8 @@ public final class DevCommand implements Callable<Integer> {
     private void requireOwn(Path folder, String node) throws IOException {
         boolean taken = Files.isDirectory(folder) && !isEmpty(folder);
         if (taken && !DataDirectory.belongsTo(folder, CLUSTER, new NodeId(node))) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(),
-                    "--data: " + folder + " contains other data than that of an earlier " + spec.qualifiedName()
-                            + "; use an empty or new folder");
+            throw wrongArguments("--data: " + folder + " contains other data than that of an earlier "
+                    + spec.qualifiedName() + "; use an empty or new folder");
         }
     }
 

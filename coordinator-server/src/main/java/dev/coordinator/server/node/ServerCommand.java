@@ -1,5 +1,7 @@
 package dev.coordinator.server.node;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.api.call.DefaultLease;
@@ -7,11 +9,10 @@ import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.membership.RulesFloor;
-import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerInvocation;
-import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.NodeRunner;
 import dev.coordinator.server.node.runtime.NodeTlsContexts;
 import dev.coordinator.server.node.runtime.StartupChecks;
@@ -30,16 +31,12 @@ import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Runs a node until it is stopped. */
 @CommandLine.Command(
         name = "coordinator-server",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = "Run one node of a coordinator cluster until SIGTERM or Ctrl-C.",
         subcommands = {
             InstallCommand.class,
@@ -77,13 +74,10 @@ import picocli.CommandLine;
             "  70        stopped itself after a failure",
             "  137       killed, or out of memory"
         })
-public final class ServerCommand implements Callable<Integer>, ServerInvocation {
+public final class ServerCommand extends NodeCommand implements ServerInvocation {
 
     @CommandLine.Mixin
     private ConfigurationOptions configuration = new ConfigurationOptions();
-
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     private final Time time;
     private final Map<String, String> environment;
@@ -110,10 +104,9 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
 
     @Override
     public Integer call() throws Exception {
-        NodeConfiguration loaded = configuration.load(spec);
+        NodeConfiguration loaded = configuration.load(this);
         if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE, "a node of a cluster needs Linux; on Windows, use: coordinator-server dev");
+            throw usage("a node of a cluster needs Linux; on Windows, use: coordinator-server dev");
         }
         StartupChecks.requireAuditFile(loaded);
         LoggingSetup.apply(loaded.log());
@@ -124,9 +117,6 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
     /** Validation of a configuration and the files that it names, without starting a node. */
     @CommandLine.Command(
             name = "check",
-            mixinStandardHelpOptions = true,
-            versionProvider = ServerVersion.class,
-            sortOptions = false,
             description = {
                 "Checks a configuration and the files that it names.",
                 "These are access rules, certificates, keys and secrets. Starts and changes nothing.",
@@ -136,29 +126,22 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
                 "",
                 "Ends with 0 if a node can use them, else with 2 and the reasons."
             })
-    static final class CheckCommand implements Callable<Integer> {
+    static final class CheckCommand extends NodeCommand {
 
         @CommandLine.Mixin
         private ConfigurationOptions configuration = new ConfigurationOptions();
 
-        @CommandLine.Spec
-        private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
         @Override
         public Integer call() throws Exception {
             LoggingSetup.applyToCommand();
-            NodeConfiguration loaded = configuration.load(spec);
-            NodeTlsContexts tls = StartupChecks.requireFiles(loaded, ServerInvocation.timeOf(spec));
+            NodeConfiguration loaded = configuration.load(this);
+            NodeTlsContexts tls = StartupChecks.requireFiles(loaded, time());
             // Only a warning: clients may use another name, and a running cluster has its own list of addresses.
-            tls.missingNames(loaded.self())
-                    .forEach(each -> spec.commandLine().getErr().println("Warning: " + each));
-            NodeUserAccess.require(loaded, spec.commandLine().getErr(), ServerInvocation.timeOf(spec));
-            StartupChecks.requireNoTooOldNode(loaded, tls, ServerInvocation.timeOf(spec));
-            StartupChecks.warningOfOldRules(loaded)
-                    .ifPresent(warning -> spec.commandLine().getErr().println("Warning: " + warning));
-            spec.commandLine()
-                    .getOut()
-                    .printf(
+            tls.missingNames(loaded.self()).forEach(each -> err().println("Warning: " + each));
+            NodeUserAccess.require(loaded, err(), time());
+            StartupChecks.requireNoTooOldNode(loaded, tls, time());
+            StartupChecks.warningOfOldRules(loaded).ifPresent(warning -> err().println("Warning: " + warning));
+            out().printf(
                             "The configuration of node %s of cluster %s is valid.%n",
                             loaded.node().id(), loaded.cluster().id());
             return ServerExitStatus.OK;
@@ -168,16 +151,13 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
     /** Creates the id of a new cluster. */
     @CommandLine.Command(
             name = "new-cluster-id",
-            mixinStandardHelpOptions = true,
-            versionProvider = ServerVersion.class,
-            sortOptions = false,
             description = "Print a new cluster id for cluster.id in the configuration of every node.",
             footer = {
                 "",
                 "  coordinator-server new-cluster-id",
                 "  coordinator-server new-cluster-id --restore monday.backup"
             })
-    static final class NewClusterIdCommand implements Callable<Integer> {
+    static final class NewClusterIdCommand extends NodeCommand {
 
         @CommandLine.Option(
                 names = "--restore",
@@ -188,31 +168,24 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
         @CommandLine.Mixin
         private RestoreOptions options = new RestoreOptions();
 
-        @CommandLine.Spec
-        private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
         @Override
         public Integer call() throws Exception {
-            spec.commandLine().getOut().println(backup == null ? random() : restored(backup));
+            out().println(backup == null ? random() : restored(backup));
             return ServerExitStatus.OK;
         }
 
         private String random() {
             if (!options.allText().isEmpty()) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(), options.allText().strip() + " needs --restore BACKUP.");
+                throw wrongArguments(options.allText().strip() + " needs --restore BACKUP.");
             }
             return ConfigurationLoader.newClusterId(new SecureRandom());
         }
 
         /** Reports at once what every node would refuse. */
         private String restored(Path file) throws Exception {
-            Restore restore = Restore.begin(
-                    BackupFile.read(file),
-                    options,
-                    ServerInvocation.timeOf(spec).millis());
+            Restore restore = Restore.begin(BackupFile.read(file), options, time().millis());
             restore.state();
-            restore.clockWarning().ifPresent(spec.commandLine().getErr()::println);
+            restore.clockWarning().ifPresent(err()::println);
             return restore.id().text();
         }
     }

@@ -408,31 +408,9 @@ public final class ClusterProbe {
      *     applied its log; must not block
      */
     public static PeerTransport answerProbes(PeerTransport peerTransport, Function<NodeId, Optional<Boolean>> hasRun) {
-        return new PeerTransport() {
-            @Override
-            public void send(NodeId to, byte[] request, Duration timeout, PeerCallback reply) {
-                peerTransport.send(to, request, timeout, reply);
-            }
-
-            @Override
-            public void broadcast(byte[] message) {
-                peerTransport.broadcast(message);
-            }
-
-            @Override
-            public void serve(PeerRequestHandler service) {
-                peerTransport.serve((request, response) -> {
-                    Optional<NodeId> asking = parse(request);
-                    if (asking.isPresent()) {
-                        response.send(hasRun.apply(asking.get())
-                                .map(known -> known ? YES : NO)
-                                .orElse(NOT_YET_KNOWN));
-                    } else {
-                        service.handle(request, response);
-                    }
-                });
-            }
-        };
+        return peerTransport.answeringFirst(request -> parse(request)
+                .map(asking ->
+                        hasRun.apply(asking).map(known -> known ? YES : NO).orElse(NOT_YET_KNOWN)));
     }
 
     /**

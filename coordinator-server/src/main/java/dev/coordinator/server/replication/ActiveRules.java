@@ -3,6 +3,7 @@ package dev.coordinator.server.replication;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -66,18 +67,12 @@ public final class ActiveRules {
     }
 
     /** Stores the version that was read, and continues with the failure of the read, if any. */
-    private StateReader.ReadCallback<RulesVersion> storing(Consumer<Optional<CommandFailure>> next) {
-        return new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, RulesVersion active) {
-                committed(active);
-                next.accept(Optional.empty());
-            }
-
-            @Override
-            public void failed(CommandFailure failure) {
-                next.accept(Optional.of(failure));
-            }
-        };
+    private ReadCallback<RulesVersion> storing(Consumer<Optional<CommandFailure>> next) {
+        return ReadCallback.of(
+                (_, active) -> {
+                    committed(active);
+                    next.accept(Optional.empty());
+                },
+                failure -> next.accept(Optional.of(failure)));
     }
 }

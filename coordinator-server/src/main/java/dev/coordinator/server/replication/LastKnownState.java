@@ -2,7 +2,6 @@ package dev.coordinator.server.replication;
 
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
-import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader.ReadCallback;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,18 +32,10 @@ public record LastKnownState<T>(long logIndex, T result, long ageMillis) {
                         .map(Duration::toMillis)
                         .filter(ageMillis -> leaseLasts(machine, pool, ageMillis))
                         .map(ageMillis -> new AgedResult<>(query.apply(machine), ageMillis)),
-                new ReadCallback<Optional<AgedResult<T>>>() {
-                    @Override
-                    public void succeeded(long logIndex, Optional<AgedResult<T>> found) {
-                        callback.accept(
-                                found.map(aged -> new LastKnownState<>(logIndex, aged.result(), aged.ageMillis())));
-                    }
-
-                    @Override
-                    public void failed(CommandFailure failure) {
-                        callback.accept(Optional.empty());
-                    }
-                });
+                ReadCallback.of(
+                        (logIndex, found) -> callback.accept(
+                                found.map(aged -> new LastKnownState<>(logIndex, aged.result(), aged.ageMillis()))),
+                        _ -> callback.accept(Optional.empty())));
     }
 
     private static boolean leaseLasts(LeaseStateMachine machine, PoolName pool, long ageMillis) {

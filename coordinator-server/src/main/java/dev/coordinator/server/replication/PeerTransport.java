@@ -2,6 +2,8 @@ package dev.coordinator.server.replication;
 
 import dev.coordinator.server.cluster.NodeId;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Requests between nodes, over the connections and authentication of the Raft transport. Implemented by package raft.
@@ -28,6 +30,32 @@ public interface PeerTransport {
 
     /** Passes the requests of other nodes to {@code service} from now on; until then they are rejected. Called once. */
     void serve(PeerRequestHandler service);
+
+    /**
+     * Returns this transport for a service that receives only the requests to which {@code responder} has no response.
+     *
+     * @param responder must not block
+     */
+    default PeerTransport answeringFirst(Function<byte[], Optional<byte[]>> responder) {
+        return new PeerTransport() {
+            @Override
+            public void send(NodeId to, byte[] request, Duration timeout, PeerCallback reply) {
+                PeerTransport.this.send(to, request, timeout, reply);
+            }
+
+            @Override
+            public void broadcast(byte[] message) {
+                PeerTransport.this.broadcast(message);
+            }
+
+            @Override
+            public void serve(PeerRequestHandler service) {
+                PeerTransport.this.serve((request, response) -> responder
+                        .apply(request)
+                        .ifPresentOrElse(response::send, () -> service.handle(request, response)));
+            }
+        };
+    }
 
     /** Callback for the outcome of a request. */
     interface PeerCallback {

@@ -5,6 +5,8 @@ import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Reader of this node's state. Safe for use by any thread; only {@link #copyState} blocks. */
@@ -44,5 +46,19 @@ public interface StateReader {
 
         /** The query did not run; a retry is always safe. */
         void failed(CommandFailure commandFailure);
+
+        static <T> ReadCallback<T> of(BiConsumer<Long, T> onSuccess, Consumer<CommandFailure> onFailure) {
+            return new ReadCallback<>() {
+                @Override
+                public void succeeded(long logIndex, T result) {
+                    onSuccess.accept(logIndex, result);
+                }
+
+                @Override
+                public void failed(CommandFailure commandFailure) {
+                    onFailure.accept(commandFailure);
+                }
+            };
+        }
     }
 }

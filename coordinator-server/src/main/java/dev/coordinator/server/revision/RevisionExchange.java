@@ -125,28 +125,8 @@ public final class RevisionExchange {
 
     /** Returns the transport for all other requests. Its service receives none of this exchange. */
     public PeerTransport otherRequests() {
-        return new PeerTransport() {
-            @Override
-            public void send(NodeId to, byte[] request, Duration timeout, PeerCallback reply) {
-                transport.send(to, request, timeout, reply);
-            }
-
-            @Override
-            public void broadcast(byte[] message) {
-                transport.broadcast(message);
-            }
-
-            @Override
-            public void serve(PeerRequestHandler service) {
-                transport.serve((request, response) -> {
-                    if (hasPrefix(request)) {
-                        response.send(respondTo(request));
-                    } else {
-                        service.handle(request, response);
-                    }
-                });
-            }
-        };
+        return transport.answeringFirst(
+                request -> hasPrefix(request) ? Optional.of(respondTo(request)) : Optional.empty());
     }
 
     /** The number of responding nodes whose access rules differ from those of this one. Never blocks. */

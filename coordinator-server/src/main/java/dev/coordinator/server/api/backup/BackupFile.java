@@ -3,8 +3,10 @@ package dev.coordinator.server.api.backup;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
+import com.google.common.io.CountingInputStream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.common.backup.BackupFraming;
 import dev.coordinator.common.backup.RestoreChecks;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.RevokedTokens;
@@ -21,31 +23,20 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
-/**
- * Backup file: eight bytes of magic, then records. Each record has its length in four bytes before it and its CRC-32C
- * in four bytes after it.
- *
- * <p>Integers are big-endian. Each record is a {@code BackupRecord}, and the last one contains the SHA-256 of the
- * state.
- */
+/** Backup file, in the {@link BackupFraming}. Its last record contains the SHA-256 of the state. */
 public final class BackupFile {
-
-    static final byte[] MAGIC = "COORDBAK".getBytes(StandardCharsets.US_ASCII);
 
     private BackupFile() {}
 
@@ -73,24 +64,11 @@ public final class BackupFile {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
                 OutputStream buffered = new BufferedOutputStream(Channels.newOutputStream(channel))) {
             DataOutputStream out = new DataOutputStream(buffered);
-            out.write(MAGIC);
-            BackupRecordWriter.write(backup, (record, _) -> write(record, out));
+            BackupFraming.writeMagic(out);
+            BackupRecordWriter.write(backup, (record, _) -> BackupFraming.write(record, out));
             out.flush();
             channel.force(true);
         }
-    }
-
-    private static void write(BackupRecord record, DataOutputStream out) throws IOException {
-        byte[] bytes = record.toByteArray();
-        out.writeInt(bytes.length);
-        out.write(bytes);
-        out.writeInt(checksum(bytes));
-    }
-
-    static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     /**
@@ -107,11 +85,10 @@ public final class BackupFile {
     /** Reader for one backup file. Errors name the position in the file. */
     static final class BackupReader {
 
-        private static final int MAX_RECORD_BYTES = 1 << 20;
-
         private final String name;
         private final HashingInputStream fingerprint;
         private final Hasher digest = Hashing.sha256().newHasher();
+        private final CountingInputStream counter;
         private final DataInputStream in;
         private long offset;
         private long bytes;
@@ -121,7 +98,8 @@ public final class BackupFile {
         BackupReader(String name, InputStream in) {
             this.name = name;
             this.fingerprint = new HashingInputStream(Hashing.sha256(), new BufferedInputStream(in));
-            this.in = new DataInputStream(fingerprint);
+            this.counter = new CountingInputStream(fingerprint);
+            this.in = new DataInputStream(counter);
         }
 
         LoadedBackup read() throws IOException {
@@ -138,10 +116,10 @@ public final class BackupFile {
         }
 
         private BackupHeader header() throws IOException {
-            if (!Arrays.equals(in.readNBytes(BackupFile.MAGIC.length), BackupFile.MAGIC)) {
+            if (!BackupFraming.readMagic(in)) {
                 throw new BackupException(name + " is not a backup of a coordinator");
             }
-            offset = BackupFile.MAGIC.length;
+            offset = counter.getCount();
             BackupRecord first = nextRecord();
             if (!first.hasHeader()) {
                 throw damaged();
@@ -190,32 +168,15 @@ public final class BackupFile {
         }
 
         private BackupRecord nextRecord() throws IOException {
-            byte[] frame = in.readNBytes(Integer.BYTES);
-            requireAll(frame, Integer.BYTES);
-            int length = ByteBuffer.wrap(frame).getInt();
-            if (length < 0 || length > MAX_RECORD_BYTES) {
-                throw damaged();
-            }
-            byte[] record = in.readNBytes(length);
-            requireAll(record, length);
-            byte[] checksum = in.readNBytes(Integer.BYTES);
-            requireAll(checksum, Integer.BYTES);
-            if (ByteBuffer.wrap(checksum).getInt() != BackupFile.checksum(record)) {
-                throw damaged();
-            }
             try {
-                BackupRecord parsed = BackupRecord.parseFrom(record);
-                offset += 2L * Integer.BYTES + length;
-                return parsed;
-            } catch (InvalidProtocolBufferException unreadable) {
-                throw damaged();
-            }
-        }
-
-        private void requireAll(byte[] read, int wanted) throws BackupException {
-            if (read.length < wanted) {
+                BackupRecord record = BackupFraming.read(in).orElseThrow(EOFException::new);
+                offset = counter.getCount();
+                return record;
+            } catch (EOFException _) {
                 throw new BackupException(
                         name + " is truncated after " + offset + " valid bytes; save or copy it again");
+            } catch (InvalidProtocolBufferException _) {
+                throw damaged();
             }
         }
 

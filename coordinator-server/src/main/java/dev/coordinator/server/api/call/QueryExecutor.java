@@ -10,6 +10,7 @@ import dev.coordinator.server.api.call.CommandDispatcher.ResponseMapper;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.LastKnownState;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
 import io.grpc.Context;
@@ -71,26 +72,23 @@ public record QueryExecutor(StateReader reader, ReplicationErrors errors, Time t
             ReadConsistency consistency, Function<LeaseStateMachine, T> query, ResponseMapper<T, R> converter) {
         Context call = Context.current();
         CompletableFuture<R> converted = new CompletableFuture<>();
-        consistency.read(reader, query, new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, T result) {
-                try {
-                    if (call.isCancelled()) {
-                        throw new ApiException(Status.newBuilder()
-                                .setCode(Code.CANCELLED_VALUE)
-                                .build());
-                    }
-                    converted.complete(converter.of(logIndex, result));
-                } catch (RuntimeException e) {
-                    converted.completeExceptionally(e);
-                }
-            }
-
-            @Override
-            public void failed(CommandFailure failure) {
-                converted.completeExceptionally(new ApiException(toError(failure)));
-            }
-        });
+        consistency.read(
+                reader,
+                query,
+                ReadCallback.of(
+                        (logIndex, result) -> {
+                            try {
+                                if (call.isCancelled()) {
+                                    throw new ApiException(Status.newBuilder()
+                                            .setCode(Code.CANCELLED_VALUE)
+                                            .build());
+                                }
+                                converted.complete(converter.of(logIndex, result));
+                            } catch (RuntimeException e) {
+                                converted.completeExceptionally(e);
+                            }
+                        },
+                        failure -> converted.completeExceptionally(new ApiException(toError(failure)))));
         return converted;
     }
 
@@ -117,8 +115,7 @@ public record QueryExecutor(StateReader reader, ReplicationErrors errors, Time t
         }
 
         /** Starts a read with this consistency, and doesn't wait. */
-        public <T> void read(
-                StateReader reader, Function<LeaseStateMachine, T> query, StateReader.ReadCallback<T> callback) {
+        public <T> void read(StateReader reader, Function<LeaseStateMachine, T> query, ReadCallback<T> callback) {
             switch (this) {
                 case LINEARIZABLE -> reader.readLinearizable(query, callback);
                 case STALE -> reader.readStale(query, callback);

@@ -3,8 +3,8 @@ package dev.coordinator.server.api.checkin;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.api.call.CallExecutors.CallExecutor;
 import dev.coordinator.server.api.checkin.NudgeDispatcher.InstanceKey;
-import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.time.Time;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -51,20 +51,14 @@ final class DepartureSearch {
             return;
         }
         int to = Math.min(silent.size(), from + INSTANCES_PER_READ);
-        state.readStale(machine -> departed(silent.subList(from, to), machine), new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, List<InstanceKey> departed) {
-                executor.run(() -> {
-                    departed.forEach(instance -> instances.departed(instance, logIndex));
-                    search(silent, to);
-                });
-            }
-
-            @Override
-            public void failed(CommandFailure failure) {
-                executor.run(() -> isRunning = false);
-            }
-        });
+        state.readStale(
+                machine -> departed(silent.subList(from, to), machine),
+                ReadCallback.of(
+                        (logIndex, departed) -> executor.run(() -> {
+                            departed.forEach(instance -> instances.departed(instance, logIndex));
+                            search(silent, to);
+                        }),
+                        _ -> executor.run(() -> isRunning = false)));
     }
 
     private static List<InstanceKey> departed(List<InstanceKey> silent, LeaseStateMachine machine) {

@@ -22,7 +22,7 @@ import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHolder;
-import dev.coordinator.server.config.PoolPattern;
+import dev.coordinator.server.config.Glob;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.server.link.QuorumForecast;
@@ -104,12 +104,12 @@ public final class ClusterEndpoint {
             ClusterTime time,
             int rules,
             StateUsage usage,
-            List<PoolPattern> missing) {
+            List<Glob> missing) {
         static Counts withoutPools(int rules, StateUsage usage) {
             return new Counts(0, 0, 0, ClusterTime.ZERO, rules, usage, List.of());
         }
 
-        static Counts of(LeaseStateMachine machine, List<PoolPattern> required) {
+        static Counts of(LeaseStateMachine machine, List<Glob> required) {
             return new Counts(
                     machine.pools(),
                     machine.instances(),
@@ -126,8 +126,8 @@ public final class ClusterEndpoint {
     private StatusResponse status(StatusRequest request) {
         Caller caller = Caller.current();
         boolean leads = state.status().get().role() == LogStatus.RaftRole.LEADER;
-        List<PoolPattern> required = settings.requiredPools().patterns().stream()
-                .filter(pattern -> leads && caller.mayRead(pattern.text()))
+        List<Glob> required = settings.requiredPools().patterns().stream()
+                .filter(pattern -> leads && caller.mayRead(pattern.toString()))
                 .toList();
         Counts counts;
         try {

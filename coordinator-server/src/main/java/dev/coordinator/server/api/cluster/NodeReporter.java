@@ -4,8 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.membership.PeerStatusTracker;
-import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.ActivityPeriod;
 import dev.coordinator.v1.ListenerCertificate;
@@ -66,17 +66,10 @@ public final class NodeReporter {
     public void tick(int connections) {
         reader.readStale(
                 machine -> new Applied(machine.checkIns(), machine.rules().number(), machine.usage()),
-                new StateReader.ReadCallback<>() {
-                    @Override
-                    public void succeeded(long logIndex, Applied applied) {
-                        sample(applied.checkIns(), publish(applied.rules(), applied.usage(), connections));
-                    }
-
-                    @Override
-                    public void failed(CommandFailure failure) {
-                        publish(0, StateUsage.NONE, connections);
-                    }
-                });
+                ReadCallback.of(
+                        (_, applied) ->
+                                sample(applied.checkIns(), publish(applied.rules(), applied.usage(), connections)),
+                        _ -> publish(0, StateUsage.NONE, connections)));
     }
 
     /** Returns the id of the leader. */

@@ -16,24 +16,10 @@ import dev.coordinator.time.Time;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Answers {@code PreviewDrain}: checks the request, and shows the pools of this node to a {@link DrainPlan}. */
 record DrainPreviews(QueryExecutor queries, PoolScanner scanner, RequiredPools required, Time time) {
-
-    private record InstanceVisitor(BiConsumer<PoolView, List<InstanceView>> action) implements PoolVisitor {
-
-        @Override
-        public boolean needsInstances() {
-            return true;
-        }
-
-        @Override
-        public void visit(PoolView pool, List<InstanceView> instances) {
-            action.accept(pool, instances);
-        }
-    }
 
     PreviewDrainResponse preview(PreviewDrainRequest request) {
         FieldViolations violations = new FieldViolations();
@@ -58,13 +44,13 @@ record DrainPreviews(QueryExecutor queries, PoolScanner scanner, RequiredPools r
 
         DrainPlan plan = new DrainPlan(request, DurationText::rough);
         Predicate<InstanceView> isConcerned = concernedBy(request);
-        InstanceVisitor planner = new InstanceVisitor((pool, instances) -> add(pool, instances, isConcerned, plan));
+        PoolVisitor planner = (pool, instances) -> add(pool, instances, isConcerned, plan);
         if (!request.getPool().isEmpty()) {
             return planOne(new PoolName(request.getPool()), planner, plan);
         }
         // Needs two passes, because the step of each pool depends on the cordons and primaries of all others.
         queries.catchUp(ReadConsistency.LINEARIZABLE);
-        scanner.scanAndWait(new InstanceVisitor((pool, instances) -> survey(pool, instances, plan)), queries);
+        scanner.scanAndWait((pool, instances) -> survey(pool, instances, plan), queries);
         scanner.scanAndWait(planner, queries);
         return plan.response();
     }

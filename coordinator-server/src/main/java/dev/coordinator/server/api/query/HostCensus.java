@@ -43,11 +43,6 @@ final class HostCensus implements PoolScanner.PoolVisitor {
     }
 
     @Override
-    public boolean needsInstances() {
-        return true;
-    }
-
-    @Override
     public void visit(PoolView pool, List<InstanceView> instances) {
         for (InstanceView instance : instances) {
             keys.addAll(instance.attributes().labels().keySet());

@@ -25,7 +25,9 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
     interface PoolVisitor {
 
         /** Whether it looks at instances, which costs more. */
-        boolean needsInstances();
+        default boolean needsInstances() {
+            return true;
+        }
 
         /** Visits a pool. The instances may be missing unless it needs them. */
         void visit(PoolView pool, List<InstanceView> instances);

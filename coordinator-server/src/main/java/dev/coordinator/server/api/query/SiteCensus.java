@@ -5,13 +5,12 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.Role;
-import dev.coordinator.server.api.query.PoolScanner.ScannedPool;
 import dev.coordinator.server.api.text.SiteVerdict;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.server.link.QuorumForecast;
-import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.Site;
 import dev.coordinator.v1.SiteQuorum;
@@ -81,27 +80,18 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
     }
 
     private void countAfter(Optional<PoolName> after, StateReader reader, Runnable done, Runnable failed) {
-        reader.readStale(machine -> PoolScanner.read(machine, after, true), new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, List<ScannedPool> page) {
-                page.forEach(pool -> visit(pool.view(), pool.instances()));
-                if (page.isEmpty()) {
-                    done.run();
-                } else {
-                    countAfter(Optional.of(page.getLast().view().name()), reader, done, failed);
-                }
-            }
-
-            @Override
-            public void failed(CommandFailure failure) {
-                failed.run();
-            }
-        });
-    }
-
-    @Override
-    public boolean needsInstances() {
-        return true;
+        reader.readStale(
+                machine -> PoolScanner.read(machine, after, true),
+                ReadCallback.of(
+                        (_, page) -> {
+                            page.forEach(pool -> visit(pool.view(), pool.instances()));
+                            if (page.isEmpty()) {
+                                done.run();
+                            } else {
+                                countAfter(Optional.of(page.getLast().view().name()), reader, done, failed);
+                            }
+                        },
+                        _ -> failed.run()));
     }
 
     @Override

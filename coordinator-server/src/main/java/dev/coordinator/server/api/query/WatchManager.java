@@ -16,8 +16,7 @@ import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.config.RequiredPools;
-import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.server.watch.WatchCursor;
 import dev.coordinator.server.watch.WatchHub;
 import dev.coordinator.server.watch.WatchHub.Watch;
@@ -186,17 +185,12 @@ public final class WatchManager {
         @Override
         public void read(Optional<PoolName> after, int max, PageReader reader) {
             ReadConsistency consistency = after.isEmpty() ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE;
-            consistency.read(queries.reader(), query(after, max), new StateReader.ReadCallback<>() {
-                @Override
-                public void succeeded(long logIndex, List<PoolView> pools) {
-                    reader.page(logIndex, pools);
-                }
-
-                @Override
-                public void failed(CommandFailure failure) {
-                    fail(queries.toError(failure));
-                }
-            });
+            consistency.read(
+                    queries.reader(),
+                    query(after, max),
+                    ReadCallback.of(
+                            (logIndex, pools) -> reader.page(logIndex, pools),
+                            failure -> fail(queries.toError(failure))));
         }
 
         private Function<LeaseStateMachine, List<PoolView>> query(Optional<PoolName> after, int max) {

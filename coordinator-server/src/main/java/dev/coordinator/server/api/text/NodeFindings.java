@@ -4,7 +4,7 @@ import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.TypicalLatency;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
-import dev.coordinator.server.config.PoolPattern;
+import dev.coordinator.server.config.Glob;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.IssuerCertificate;
 import dev.coordinator.v1.ListenerCertificate;
@@ -45,7 +45,7 @@ public final class NodeFindings {
     /** The default election timeout: a node must write to disk before it votes, and such a vote comes too late. */
     private static final long STALLED_WRITE_MILLIS = 1_000;
 
-    private static final String RELOADED = "fix the file; it is read again every second";
+    static final String RELOADED = "fix the file; it is read again every second";
 
     private final StatusResponseOrBuilder status;
     private final String self;
@@ -73,7 +73,7 @@ public final class NodeFindings {
     }
 
     /** Problem of the cluster: no pool matches a pattern of {@code pools.required}. */
-    public static Finding missingPool(PoolPattern pattern) {
+    public static Finding missingPool(Glob pattern) {
         return finding(
                 Severity.SEVERITY_PROBLEM,
                 "primary",

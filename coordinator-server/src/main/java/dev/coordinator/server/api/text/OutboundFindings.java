@@ -19,48 +19,47 @@ public final class OutboundFindings {
 
     /** Returns the findings of this node. Only the leader has any about deliveries. */
     public static List<Finding> of(String node, List<WebhookStatus> webhooks, Optional<AccessControl> access) {
-        List<Finding.Builder> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         for (WebhookStatus webhook : webhooks) {
-            webhook.failure().ifPresent(why -> found.add(webhook(webhook, why)));
-            webhook.reloadFailure().ifPresent(why -> found.add(webhookFiles(why)));
+            webhook.failure().ifPresent(why -> found.add(webhook(node, webhook, why)));
+            webhook.reloadFailure().ifPresent(why -> found.add(webhookFiles(node, why)));
         }
         access.ifPresent(control -> {
             control.keySetFailures()
-                    .forEach(text -> found.add(access(text, "check `keys` of that issuer in the access file")));
+                    .forEach(text -> found.add(access(node, text, "check `keys` of that issuer in the access file")));
             control.leftOutKeys()
                     .forEach(text -> found.add(
-                            access(text, "let the issuer sign with another key; see docs/operate/access.md")));
+                            access(node, text, "let the issuer sign with another key; see docs/operate/access.md")));
             control.deadGrants()
-                    .forEach(text -> found.add(access("in its access file, " + text, "correct or remove the grant")));
+                    .forEach(text ->
+                            found.add(access(node, "in its access file, " + text, "correct or remove the grant")));
         });
-        return found.stream().map(finding -> finding.setNodeId(node).build()).toList();
+        return List.copyOf(found);
     }
 
     /** A failure without waiting events means that the latest one was dropped. */
-    private static Finding.Builder webhook(WebhookStatus webhook, String why) {
+    private static Finding webhook(String node, WebhookStatus webhook, String why) {
         boolean dropsEvents = webhook.queued() == 0;
         boolean isProblem = dropsEvents || webhook.oldestNanos() >= PROBLEM_AFTER_NANOS;
-        return Finding.newBuilder()
-                .setCheck("webhooks")
-                .setSeverity(isProblem ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING)
-                .setText("can't deliver to the webhook " + webhook.webhook() + ": " + why
-                        + (dropsEvents ? "; events were dropped" : "; waiting events: " + webhook.queued()))
-                .setRemedy("check the receiver, and the webhook's settings; see docs/guide/webhooks.md");
+        return NodeFindings.finding(
+                NodeFindings.severity(isProblem),
+                "webhooks",
+                node,
+                "can't deliver to the webhook " + webhook.webhook() + ": " + why
+                        + (dropsEvents ? "; events were dropped" : "; waiting events: " + webhook.queued()),
+                "check the receiver, and the webhook's settings; see docs/guide/webhooks.md");
     }
 
-    private static Finding.Builder webhookFiles(String why) {
-        return Finding.newBuilder()
-                .setCheck("webhooks")
-                .setSeverity(Severity.SEVERITY_WARNING)
-                .setText("could not load the changed files of a webhook and still uses the previous ones: " + why)
-                .setRemedy("fix the file; it is read again every second");
+    private static Finding webhookFiles(String node, String why) {
+        return NodeFindings.finding(
+                Severity.SEVERITY_WARNING,
+                "webhooks",
+                node,
+                "could not load the changed files of a webhook and still uses the previous ones: " + why,
+                NodeFindings.RELOADED);
     }
 
-    private static Finding.Builder access(String text, String remedy) {
-        return Finding.newBuilder()
-                .setCheck("access")
-                .setSeverity(Severity.SEVERITY_WARNING)
-                .setText(text)
-                .setRemedy(remedy);
+    private static Finding access(String node, String text, String remedy) {
+        return NodeFindings.finding(Severity.SEVERITY_WARNING, "access", node, text, remedy);
     }
 }

@@ -16,4 +16,14 @@ public final class CommandException extends IOException {
     public int status() {
         return status;
     }
+
+    /** A wrong command line, configuration, or file that it names. */
+    public static CommandException usage(String message) {
+        return new CommandException(ServerExitStatus.USAGE, message);
+    }
+
+    /** A data directory or a backup that doesn't allow the command. */
+    public static CommandException refusal(String message) {
+        return new CommandException(ServerExitStatus.DATA_REFUSED, message);
+    }
 }

@@ -24,12 +24,11 @@ public final class ConfigurationOptions {
             description = "Set one key, instead of the file and the COORDINATOR_* variable. Can be repeated.")
     private List<String> sets = new ArrayList<>();
 
-    public NodeConfiguration load(CommandLine.Model.CommandSpec spec) throws ConfigurationException {
+    public NodeConfiguration load(NodeCommand command) throws ConfigurationException {
         if (file == null) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(),
+            throw command.wrongArguments(
                     "Missing option: --config FILE. For a trial, `coordinator-server dev` needs no configuration.");
         }
-        return ConfigurationLoader.load(file, ServerInvocation.environmentOf(spec), sets);
+        return ConfigurationLoader.load(file, command.environment(), sets);
     }
 }

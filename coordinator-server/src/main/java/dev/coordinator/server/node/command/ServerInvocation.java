@@ -2,7 +2,6 @@ package dev.coordinator.server.node.command;
 
 import dev.coordinator.time.Time;
 import java.util.Map;
-import picocli.CommandLine;
 
 /**
  * One call of {@code coordinator-server}, as its subcommands see it. They take the time and the environment from it:
@@ -14,12 +13,4 @@ public interface ServerInvocation {
 
     /** The variables of the environment. */
     Map<String, String> environment();
-
-    static Time timeOf(CommandLine.Model.CommandSpec command) {
-        return ((ServerInvocation) command.root().userObject()).time();
-    }
-
-    static Map<String, String> environmentOf(CommandLine.Model.CommandSpec command) {
-        return ((ServerInvocation) command.root().userObject()).environment();
-    }
 }

@@ -51,7 +51,7 @@ public final class AccessFactory {
             throws ConfigurationException {
         Optional<Path> file = configuration.api().access();
         if (file.isPresent()) {
-            return Optional.of(open(file.get(), metrics, time));
+            return Optional.of(AccessControl.open(file.get(), metrics, time));
         }
         warn(configuration);
         return Optional.empty();
@@ -63,12 +63,8 @@ public final class AccessFactory {
      * @throws ConfigurationException if it can't be used, with all errors and their places
      */
     public static List<Path> requireFile(Path access, Time time) throws ConfigurationException {
-        return open(access, new MetricsRegistry(ServerVersion.current()).access(), time)
+        return AccessControl.open(access, new MetricsRegistry(ServerVersion.current()).access(), time)
                 .files();
-    }
-
-    private static AccessControl open(Path access, AccessMetrics metrics, Time time) throws ConfigurationException {
-        return AccessControl.open(access, metrics, time);
     }
 
     private static void warn(NodeConfiguration configuration) {

@@ -123,22 +123,18 @@ final class AuditLog implements Audit {
      */
     static String line(AuditEntry entry) {
         StringBuilder line = new StringBuilder();
-        append(line, "principal", entry.principal());
-        append(line, "credential", entry.credential());
+        ChangeLogger.appendWord(line, "principal", entry.principal());
+        ChangeLogger.appendWord(line, "credential", entry.credential());
         ChangeLogger.append(line, "from", entry.from());
-        append(line, "edge", entry.protocol());
-        append(line, "call", entry.call());
-        append(line, "verb", entry.verb());
+        ChangeLogger.appendWord(line, "edge", entry.protocol());
+        ChangeLogger.appendWord(line, "call", entry.call());
+        ChangeLogger.appendWord(line, "verb", entry.verb());
         ChangeLogger.append(line, "pool", cut(entry.pool()));
         ChangeLogger.append(line, "instance", cut(entry.instance()));
-        append(line, "outcome", entry.outcome());
+        ChangeLogger.appendWord(line, "outcome", entry.outcome());
         ChangeLogger.append(line, "why", entry.why());
         ChangeLogger.append(line, "request", entry.request());
         return line.toString();
-    }
-
-    private static void append(StringBuilder line, String key, String word) {
-        line.append(' ').append(key).append('=').append(word);
     }
 
     private static String cut(String name) {

@@ -2,7 +2,6 @@ package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeKind;
-import dev.coordinator.lease.InstanceId;
 import dev.coordinator.server.replication.ChangeListener;
 import java.time.Instant;
 import java.util.List;
@@ -83,8 +82,8 @@ final class ChangeLogger implements ChangeListener {
     static String line(long logIndex, Change change) {
         StringBuilder line = new StringBuilder("event=").append(toLogText(change.kind()));
         line.append(" pool=").append(change.pool());
-        change.from().ifPresent(from -> append(line, "from", from));
-        change.to().ifPresent(to -> append(line, "to", to));
+        change.from().ifPresent(from -> appendWord(line, "from", from));
+        change.to().ifPresent(to -> appendWord(line, "to", to));
         if (change.epoch() != 0) {
             line.append(" epoch=").append(change.epoch());
         }
@@ -108,8 +107,8 @@ final class ChangeLogger implements ChangeListener {
         return line.append(" index=").append(logIndex).toString();
     }
 
-    private static void append(StringBuilder line, String key, InstanceId instance) {
-        line.append(' ').append(key).append('=').append(instance);
+    static void appendWord(StringBuilder line, String key, Object word) {
+        line.append(' ').append(key).append('=').append(word);
     }
 
     /** Appends text of callers in quotes and on one line. */

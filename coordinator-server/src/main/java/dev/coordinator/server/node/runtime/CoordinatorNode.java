@@ -16,6 +16,7 @@ import dev.coordinator.server.api.cluster.NodeReporter;
 import dev.coordinator.server.api.query.ChangePublisher;
 import dev.coordinator.server.api.setup.SetupEndpoint.RevisionTarget;
 import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.auth.AccessControl.RulesInForce;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -168,12 +169,13 @@ public final class CoordinatorNode implements AutoCloseable {
             try {
                 RevisionInstaller installer =
                         RevisionFactory.installer(configuration, revocations, tls, apiSecurity, time);
-                RevisionExchange revisions = RevisionFactory.exchange(
+                RevisionExchange revisions = new RevisionExchange(
                         apiServerConfig.self(),
                         log.storageId(),
-                        rosterHolder,
+                        rosterHolder::current,
+                        () -> apiSecurity.access().map(AccessControl::inForce).orElse(RulesInForce.NONE),
                         installer,
-                        apiSecurity,
+                        (from, outcome) -> apiSecurity.audit().record(RevisionFactory.auditEntry(from, outcome)),
                         log.peers(),
                         threads.files(),
                         time);

@@ -2,20 +2,13 @@ package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.server.api.access.ApiSecurity;
 import dev.coordinator.server.api.access.Audit;
-import dev.coordinator.server.auth.AccessControl;
-import dev.coordinator.server.auth.AccessControl.RulesInForce;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.RosterHolder;
-import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.replication.PeerTransport;
-import dev.coordinator.server.revision.RevisionExchange;
 import dev.coordinator.server.revision.RevisionInstaller;
 import dev.coordinator.server.revision.RevisionInstaller.RevisionOutcome;
 import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.util.concurrent.Executor;
 
 /** Creates the parts by which a node takes revisions of {@code coordctl setup}. */
 final class RevisionFactory {
@@ -49,28 +42,7 @@ final class RevisionFactory {
                 time);
     }
 
-    static RevisionExchange exchange(
-            NodeId self,
-            StorageId storageId,
-            RosterHolder roster,
-            RevisionInstaller installer,
-            ApiSecurity security,
-            PeerTransport transport,
-            Executor files,
-            Time time) {
-        return new RevisionExchange(
-                self,
-                storageId,
-                roster::current,
-                () -> security.access().map(AccessControl::inForce).orElse(RulesInForce.NONE),
-                installer,
-                (from, outcome) -> security.audit().record(auditEntry(from, outcome)),
-                transport,
-                files,
-                time);
-    }
-
-    private static Audit.AuditEntry auditEntry(NodeId from, RevisionOutcome outcome) {
+    static Audit.AuditEntry auditEntry(NodeId from, RevisionOutcome outcome) {
         return new Audit.AuditEntry(
                 Audit.AuditKind.OPERATION,
                 "-",

@@ -1,5 +1,8 @@
 package dev.coordinator.server.node.runtime;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
@@ -49,7 +52,7 @@ public final class StartupChecks {
         NodeTlsContexts tls = NodeTlsContexts.open(configuration, time);
         Optional<String> distrust = tls.raft().flatMap(ListenerTls::findDistrust);
         if (distrust.isPresent()) {
-            throw new CommandException(ServerExitStatus.USAGE, distrust.get());
+            throw usage(distrust.get());
         }
         AccessFactory.rules(configuration, new MetricsRegistry(ServerVersion.current()).access(), time);
         WebhookFactory.requireFiles(configuration, time);
@@ -67,11 +70,9 @@ public final class StartupChecks {
         List<NodeId> tooOld =
                 new ClusterProbe(ConfigurationMapper.raft(configuration, tls.raft()), 0, time).findTooOldNodes();
         if (!tooOld.isEmpty()) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE,
-                    "this release doesn't work with nodes of a release before " + RulesFloor.RELEASE + ": "
-                            + tooOld.stream().map(NodeId::value).collect(Collectors.joining(", "))
-                            + ". Upgrade all nodes to " + RulesFloor.RELEASE + " first");
+            throw usage("this release doesn't work with nodes of a release before " + RulesFloor.RELEASE + ": "
+                    + tooOld.stream().map(NodeId::value).collect(Collectors.joining(", "))
+                    + ". Upgrade all nodes to " + RulesFloor.RELEASE + " first");
         }
     }
 
@@ -93,10 +94,7 @@ public final class StartupChecks {
     public static void requireAuditFile(NodeConfiguration configuration) throws IOException {
         Optional<Path> audit = configuration.log().auditFile();
         if (audit.isPresent()) {
-            Path place = audit.get().toAbsolutePath();
-            while (!Files.exists(place) && place.getParent() != null) {
-                place = place.getParent();
-            }
+            Path place = DurableFiles.nearestExisting(audit.get());
             boolean isFile = place.equals(audit.get().toAbsolutePath());
             if (!Files.isWritable(place) || Files.isDirectory(place) == isFile) {
                 throw AuditLog.unusable(

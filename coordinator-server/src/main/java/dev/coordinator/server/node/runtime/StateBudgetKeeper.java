@@ -11,6 +11,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.server.replication.Urgency;
 import java.util.Collections;
 import java.util.Map;
@@ -64,18 +65,12 @@ final class StateBudgetKeeper {
         if (!leads.getAsBoolean() || !isBusy.compareAndSet(false, true)) {
             return;
         }
-        state.readStale(machine -> machine.policy().stateBudget(), new StateReader.ReadCallback<>() {
-            @Override
-            public void succeeded(long logIndex, StateBudget current) {
-                nextBudget(current, nodes.get(), heaps.get())
-                        .ifPresentOrElse(StateBudgetKeeper.this::propose, () -> isBusy.set(false));
-            }
-
-            @Override
-            public void failed(CommandFailure failure) {
-                isBusy.set(false);
-            }
-        });
+        state.readStale(
+                machine -> machine.policy().stateBudget(),
+                ReadCallback.of(
+                        (_, current) -> nextBudget(current, nodes.get(), heaps.get())
+                                .ifPresentOrElse(this::propose, () -> isBusy.set(false)),
+                        _ -> isBusy.set(false)));
     }
 
     private void propose(long bytes) {

@@ -1,15 +1,17 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.refusal;
+import static dev.coordinator.server.node.command.CommandException.usage;
+
+import dev.coordinator.common.backup.RestoredClusterId;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerInvocation;
-import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.ConfigurationMapper;
 import dev.coordinator.server.node.runtime.NodeTlsContexts;
-import dev.coordinator.server.node.setup.Restore.RestoredClusterId;
 import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.RaftNodeConfig;
@@ -17,16 +19,12 @@ import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 
 /** Creates the data directory of a node of a new cluster. */
 @CommandLine.Command(
         name = "bootstrap",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Create the data directory of one node of a NEW cluster.",
             "",
@@ -38,7 +36,7 @@ import picocli.CommandLine;
             "An init container can repeat this at every start:",
             "  coordinator-server bootstrap --if-needed --wait --config FILE"
         })
-public final class BootstrapCommand implements Callable<Integer> {
+public final class BootstrapCommand extends NodeCommand {
 
     @CommandLine.Mixin
     private ConfigurationOptions configuration = new ConfigurationOptions();
@@ -59,17 +57,13 @@ public final class BootstrapCommand implements Callable<Integer> {
     @CommandLine.Mixin
     private NewClusterCheck check = new NewClusterCheck();
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
-        NodeConfiguration loaded = configuration.load(spec);
-        Time time = ServerInvocation.timeOf(spec);
+        NodeConfiguration loaded = configuration.load(this);
         if (wait) {
-            check.awaitPermission(loaded, reason -> spec.commandLine().getErr().println(reason), time);
+            check.awaitPermission(loaded, err()::println, time());
         }
-        createData(loaded, ifNeeded, wait, check, spec.commandLine().getOut(), time);
+        createData(loaded, ifNeeded, wait, check, out(), time());
         return ServerExitStatus.OK;
     }
 
@@ -95,10 +89,8 @@ public final class BootstrapCommand implements Callable<Integer> {
             return;
         }
         if (RestoredClusterId.parse(loaded.cluster().id()).isPresent()) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE,
-                    "cluster.id: " + loaded.cluster().id() + " belongs to a restored cluster. Use this instead:"
-                            + " coordinator-server restore --config FILE BACKUP, or configure --restore BACKUP");
+            throw usage("cluster.id: " + loaded.cluster().id() + " belongs to a restored cluster. Use this instead:"
+                    + " coordinator-server restore --config FILE BACKUP, or configure --restore BACKUP");
         }
         check.requireNew(loaded, 0, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
@@ -153,7 +145,7 @@ public final class BootstrapCommand implements Callable<Integer> {
             Optional<String> objection =
                     new ClusterProbe(withTls, firstIndex, time).findReasonNotToBootstrap(evenIfOthersAnswer);
             if (objection.isPresent()) {
-                throw new CommandException(ServerExitStatus.DATA_REFUSED, objection.get());
+                throw refusal(objection.get());
             }
         }
     }

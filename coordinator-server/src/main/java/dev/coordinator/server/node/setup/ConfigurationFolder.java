@@ -1,12 +1,13 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import com.google.protobuf.ByteString;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.runtime.AccessFactory;
 import dev.coordinator.time.Time;
 import java.io.IOException;
@@ -205,9 +206,5 @@ final class ConfigurationFolder {
             Files.createDirectories(directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
-    }
-
-    private static CommandException usage(String message) {
-        return new CommandException(ServerExitStatus.USAGE, message);
     }
 }

@@ -1,13 +1,13 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
-import dev.coordinator.server.node.command.CommandException;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerInvocation;
-import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
 import java.io.PrintWriter;
@@ -15,16 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Sets up a node from options: configuration, certificates and data directory. */
 @CommandLine.Command(
         name = "configure",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Write the configuration of a node and create its data directory.",
             "",
@@ -44,7 +40,7 @@ import picocli.CommandLine;
             "  coordinator-server configure --node n1 --tls pki \\",
             "    --cluster n1=10.0.0.1 --restore monday.backup --cluster-id ID"
         })
-public final class ConfigureCommand implements Callable<Integer> {
+public final class ConfigureCommand extends NodeCommand {
 
     @CommandLine.Option(names = "--node", required = true, paramLabel = "ID", description = "Id of this node.")
     private String node = "";
@@ -144,17 +140,13 @@ public final class ConfigureCommand implements Callable<Integer> {
             description = "Replace an existing configuration. Settings that no option changes are kept.")
     private boolean overwrite;
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
         if (site != null && !SiteName.isValid(site)) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE, "--site must be " + SiteName.RULE + ", not " + QuotedText.of(site) + ".");
+            throw usage("--site must be " + SiteName.RULE + ", not " + QuotedText.of(site) + ".");
         }
-        NodeConfigurator configurator = new NodeConfigurator(node, cluster, file, spec)
+        NodeConfigurator configurator = new NodeConfigurator(node, cluster, file, this)
                 .tls(tls)
                 .access(access)
                 .operators(operators)
@@ -172,11 +164,10 @@ public final class ConfigureCommand implements Callable<Integer> {
             configurator.httpPort(httpPort == null ? ConfigurationLoader.DEFAULT_HTTP_PORT : httpPort);
         }
         NodeConfigurator.Configured result = configurator.configure();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         boolean isService = file.toAbsolutePath().equals(NodeConfigurator.DEFAULT_CONFIG_FILE);
         if (isService && NodeUser.runsAsRoot()) {
-            SystemService.ofThisMachine(ServerInvocation.environmentOf(spec), out, ServerInvocation.timeOf(spec))
-                    .enableIfInstalled();
+            SystemService.ofThisMachine(environment(), out, time()).enableIfInstalled();
         }
         out.println("Start the node: "
                 + (isService

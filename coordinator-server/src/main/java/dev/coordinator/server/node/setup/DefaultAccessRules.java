@@ -1,8 +1,9 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -22,8 +23,7 @@ record DefaultAccessRules(List<String> operators) {
     static DefaultAccessRules of(List<String> operators) throws CommandException {
         for (String name : operators) {
             if (!NAME.matcher(name).matches()) {
-                throw new CommandException(
-                        ServerExitStatus.USAGE,
+                throw usage(
                         "--operator must be the name of a client certificate, 1 to 64 characters of [A-Za-z0-9._-], not "
                                 + QuotedText.of(name) + ".");
             }

@@ -1,11 +1,12 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.text.internal.PemBlock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,9 +41,9 @@ final class DerivedClusterId {
                     .map(block -> PemBlock.write(block.label(), block.bytes()))
                     .toList();
         } catch (BoundedTextFile.UnreadableException unreadable) {
-            throw new CommandException(ServerExitStatus.USAGE, "--tls: " + authorities + ": " + unreadable.why());
+            throw usage("--tls: " + authorities + ": " + unreadable.why());
         } catch (IllegalArgumentException damaged) {
-            throw new CommandException(ServerExitStatus.USAGE, "--tls: " + authorities + ": " + damaged.getMessage());
+            throw usage("--tls: " + authorities + ": " + damaged.getMessage());
         }
         file = Files.readAllBytes(authorities);
     }

@@ -1,8 +1,10 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
 import static dev.coordinator.server.node.setup.NodeInstallPlanner.refusal;
 import static dev.coordinator.server.node.setup.NodeInstallPlanner.restoreTime;
 
+import dev.coordinator.common.backup.RestoredClusterId;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.common.text.NodeFile;
@@ -13,9 +15,8 @@ import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.CommandException;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerInvocation;
-import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.StartupChecks;
 import dev.coordinator.server.node.setup.InstallFacts.FoundData;
 import dev.coordinator.server.node.setup.InstallFacts.InstalledNode;
@@ -25,7 +26,6 @@ import dev.coordinator.server.node.setup.InstallPlan.UpdateNode;
 import dev.coordinator.server.node.setup.NodeInstallPlanner.NodeInstallRequest;
 import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
-import dev.coordinator.server.node.setup.Restore.RestoredClusterId;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.revision.InstalledAccessRules;
 import dev.coordinator.server.revision.ManagedFiles;
@@ -46,16 +46,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Installs the file that {@code coordctl setup} has written for a node, and starts the node. */
 @CommandLine.Command(
         name = "install",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Install a node from its file of `coordctl setup`, and start it.",
             "",
@@ -70,7 +66,7 @@ import picocli.CommandLine;
             "  sudo coordinator-server install n1.node",
             "  sudo coordinator-server install n1.node --restore monday.backup"
         })
-public final class InstallCommand implements Callable<Integer> {
+public final class InstallCommand extends NodeCommand {
 
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final String ACCESS = "access.yaml";
@@ -141,9 +137,6 @@ public final class InstallCommand implements Callable<Integer> {
             description = "text or json. With json, the text goes to standard error.")
     private String output = "text";
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
@@ -153,11 +146,11 @@ public final class InstallCommand implements Callable<Integer> {
         if (!List.of("text", "json").contains(output)) {
             throw usage("--output must be text or json, not '" + output + "'.");
         }
-        PrintWriter result = spec.commandLine().getOut();
+        PrintWriter result = out();
         if (output.equals("json")) {
-            spec.commandLine().setOut(spec.commandLine().getErr());
+            spec.commandLine().setOut(err());
         }
-        InstallReport report = installAndStart(spec.commandLine().getOut());
+        InstallReport report = installAndStart(out());
         if (output.equals("json")) {
             result.println(report.json());
         } else if (isDryRun) {
@@ -171,8 +164,7 @@ public final class InstallCommand implements Callable<Integer> {
         NodeFile file = read();
         config = config.toAbsolutePath();
         Optional<SystemService> service = config.equals(NodeConfigurator.DEFAULT_CONFIG_FILE)
-                ? Optional.of(SystemService.ofThisMachine(
-                        ServerInvocation.environmentOf(spec), out, ServerInvocation.timeOf(spec)))
+                ? Optional.of(SystemService.ofThisMachine(environment(), out, time()))
                 : Optional.empty();
         NodeFileSettings settings = new NodeFileSettings(file, source.toString(), listen, InetAddress::getAllByName);
         requireConsistentOptions(file);
@@ -186,13 +178,13 @@ public final class InstallCommand implements Callable<Integer> {
         InstalledFiles installed;
         try (Closeable _ = isConfigured ? managedFiles(load()).lockIfEverLocked() : () -> {}) {
             InstallFacts facts = isConfigured ? factsOfInstalledNode() : factsOfNewMachine(file);
-            plan = planner.plan(facts, ServerInvocation.timeOf(spec).instant());
+            plan = planner.plan(facts, time().instant());
             if (service.isPresent() && !isDryRun) {
                 service.get().prepare();
             }
             installed = carryOut(plan, facts, file, settings);
         }
-        plan.warnings().forEach(spec.commandLine().getErr()::println);
+        plan.warnings().forEach(err()::println);
         settings.notes().forEach(out::println);
         NextStep next = installed.next();
         NodeConfiguration loaded = isDryRun ? installed.draft() : load();
@@ -308,9 +300,7 @@ public final class InstallCommand implements Callable<Integer> {
         if (backup != null && (join || readdresses)) {
             throw usage("--restore creates a new cluster, so it excludes --join and --readdress.");
         }
-        if (backup == null && !restoreOptions.allText().isEmpty()) {
-            throw usage(restoreOptions.allText().strip() + " needs --restore BACKUP.");
-        }
+        restoreOptions.requireBackupIfGiven(backup);
         if (backup != null && RestoredClusterId.parse(file.clusterId()).isEmpty()) {
             throw usage(source + " is not the file of a restored cluster. On your own machine, run: coordctl setup DIR"
                     + " --restore " + backup.getFileName() + restoreOptions.text() + ". Then copy the file again.");
@@ -348,7 +338,7 @@ public final class InstallCommand implements Callable<Integer> {
     }
 
     private NodeConfiguration load() throws IOException {
-        return ConfigurationLoader.load(config, ServerInvocation.environmentOf(spec), List.of());
+        return ConfigurationLoader.load(config, environment(), List.of());
     }
 
     private ManagedFiles managedFiles(NodeConfiguration installed) {
@@ -396,7 +386,7 @@ public final class InstallCommand implements Callable<Integer> {
             boolean isConfigured)
             throws IOException, InterruptedException {
         NodeConfigurator.Configured configured = new NodeConfigurator(
-                        file.node(), List.of(step.nodes().split(",")), config, spec)
+                        file.node(), List.of(step.nodes().split(",")), config, this)
                 .tls(unpacked)
                 .access(plan.replacesRules() ? unpacked.resolve(ACCESS) : null)
                 .httpPort(file.httpPort())
@@ -433,12 +423,12 @@ public final class InstallCommand implements Callable<Integer> {
         ConfigurationText draft = step.text().copy();
         NodeConfigurator.setTls(draft, unpacked, file.node());
         if (plan.replacesRules()) {
-            files.addAccessFile(unpacked.resolve(ACCESS), ServerInvocation.timeOf(spec));
+            files.addAccessFile(unpacked.resolve(ACCESS), time());
             if (request().isAccessOf(draft)) {
                 draft.set("api.access", unpacked.resolve(ACCESS));
             }
         }
-        NodeConfiguration checked = files.load(draft, ServerInvocation.environmentOf(spec));
+        NodeConfiguration checked = files.load(draft, environment());
         requireUsable(file, checked);
         List<Path> written = new ArrayList<>(files.outdatedCopies());
         if (step.changesConfiguration()) {
@@ -449,7 +439,7 @@ public final class InstallCommand implements Callable<Integer> {
         if (isDryRun) {
             return result;
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         NodeUser user = NodeUser.ofDataDirectory(directory);
         if (step.changesConfiguration()) {
             files.write(step.text(), true, user, out);
@@ -463,7 +453,7 @@ public final class InstallCommand implements Callable<Integer> {
     }
 
     private void requireUsable(NodeFile file, NodeConfiguration draft) throws IOException {
-        if (!StartupChecks.requireFiles(draft, ServerInvocation.timeOf(spec))
+        if (!StartupChecks.requireFiles(draft, time())
                 .missingNames(draft.self())
                 .isEmpty()) {
             throw refusal("the certificate in " + source + " is not for "
@@ -472,9 +462,5 @@ public final class InstallCommand implements Callable<Integer> {
                     + " coordctl setup DIR --move " + file.node() + "="
                     + draft.self().api());
         }
-    }
-
-    private static CommandException usage(String message) {
-        return new CommandException(ServerExitStatus.USAGE, message);
     }
 }

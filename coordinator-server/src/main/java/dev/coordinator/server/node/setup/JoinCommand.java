@@ -4,22 +4,18 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.revision.RevocationStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
 /** Creates the data directory of a node that joins a running cluster. */
 @CommandLine.Command(
         name = "join",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Create the data directory of a node that joins a RUNNING cluster.",
             "",
@@ -33,20 +29,16 @@ import picocli.CommandLine;
             "  coordinator-server --config FILE",
             "  coordctl cluster add n4 --api HOST:PORT --raft HOST:PORT"
         })
-public final class JoinCommand implements Callable<Integer> {
+public final class JoinCommand extends NodeCommand {
 
     @CommandLine.Mixin
     private ConfigurationOptions configuration = new ConfigurationOptions();
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
-        NodeConfiguration loaded = configuration.load(spec);
-        PrintWriter out = spec.commandLine().getOut();
-        createData(loaded, out);
-        out.println("Start the node, then add it: " + addCommand(loaded));
+        NodeConfiguration loaded = configuration.load(this);
+        createData(loaded, out());
+        out().println("Start the node, then add it: " + addCommand(loaded));
         return ServerExitStatus.OK;
     }
 

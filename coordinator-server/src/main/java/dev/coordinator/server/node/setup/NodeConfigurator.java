@@ -1,5 +1,9 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.refusal;
+import static dev.coordinator.server.node.command.CommandException.usage;
+
+import dev.coordinator.common.backup.RestoredClusterId;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
@@ -10,14 +14,12 @@ import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerInvocation;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.runtime.ConfigurationMapper;
 import dev.coordinator.server.node.runtime.NodeTlsContexts;
 import dev.coordinator.server.node.runtime.StartupChecks;
 import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
-import dev.coordinator.server.node.setup.Restore.RestoredClusterId;
 import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
@@ -37,7 +39,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 
 /**
  * Writer of a node's configuration, certificates and data directory, for {@code configure} and {@code install}.
@@ -88,14 +89,14 @@ final class NodeConfigurator {
      * @param file the configuration to write
      * @param command the running command, which has the output, the time and the environment
      */
-    NodeConfigurator(String node, List<String> cluster, Path file, CommandLine.Model.CommandSpec command) {
+    NodeConfigurator(String node, List<String> cluster, Path file, NodeCommand command) {
         this.node = node;
         this.cluster = List.copyOf(cluster);
         this.file = file;
-        this.time = ServerInvocation.timeOf(command);
-        this.environment = ServerInvocation.environmentOf(command);
-        this.out = command.commandLine().getOut();
-        this.err = command.commandLine().getErr();
+        this.time = command.time();
+        this.environment = command.environment();
+        this.out = command.out();
+        this.err = command.err();
     }
 
     NodeConfigurator tls(@Nullable Path folder) {
@@ -264,9 +265,7 @@ final class NodeConfigurator {
         if (backup != null && join) {
             throw usage("--restore creates a new cluster, and --join enters a running one. Use one of them.");
         }
-        if (backup == null && !restoreOptions.allText().isEmpty()) {
-            throw usage(restoreOptions.allText().strip() + " needs --restore BACKUP.");
-        }
+        restoreOptions.requireBackupIfGiven(backup);
     }
 
     /**
@@ -506,13 +505,5 @@ final class NodeConfigurator {
             BootstrapCommand.createData(loaded, true, false, check, out, time);
         }
         return !exists;
-    }
-
-    private static CommandException usage(String message) {
-        return new CommandException(ServerExitStatus.USAGE, message);
-    }
-
-    private static CommandException refusal(String message) {
-        return new CommandException(ServerExitStatus.DATA_REFUSED, message);
     }
 }

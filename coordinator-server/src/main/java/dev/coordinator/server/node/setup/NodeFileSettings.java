@@ -1,11 +1,13 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+import static dev.coordinator.server.node.setup.NodeInstallPlanner.refusal;
+
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -290,13 +292,5 @@ final class NodeFileSettings {
         } catch (SocketException noInterfaces) {
             return "no address";
         }
-    }
-
-    private static CommandException usage(String message) {
-        return new CommandException(ServerExitStatus.USAGE, message);
-    }
-
-    private static CommandException refusal(String message) {
-        return new CommandException(ServerExitStatus.DATA_REFUSED, message + ". Nothing was changed.");
     }
 }

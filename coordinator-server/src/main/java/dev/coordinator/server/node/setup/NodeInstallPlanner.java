@@ -1,15 +1,14 @@
 package dev.coordinator.server.node.setup;
 
+import dev.coordinator.common.backup.RestoredClusterId;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.setup.InstallFacts.FoundData;
 import dev.coordinator.server.node.setup.InstallFacts.InstalledNode;
 import dev.coordinator.server.node.setup.InstallPlan.CreateNode;
 import dev.coordinator.server.node.setup.InstallPlan.NodeStep;
 import dev.coordinator.server.node.setup.InstallPlan.UpdateNode;
-import dev.coordinator.server.node.setup.Restore.RestoredClusterId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -203,6 +202,6 @@ record NodeInstallPlanner(NodeFile file, NodeInstallRequest request, NodeFileSet
     }
 
     static CommandException refusal(String message) {
-        return new CommandException(ServerExitStatus.DATA_REFUSED, message + ". Nothing was changed.");
+        return CommandException.refusal(message + ". Nothing was changed.");
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.setup;
 
+import dev.coordinator.common.io.DurableFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -22,10 +23,7 @@ record NodeUser(UserPrincipal user, GroupPrincipal group, Path existing) {
 
     /** Owner of the data directory, or of the nearest existing folder above it. Ask before a command creates any. */
     static NodeUser ofDataDirectory(Path directory) throws IOException {
-        Path above = directory.toAbsolutePath();
-        while (!Files.exists(above) && above.getParent() != null) {
-            above = above.getParent();
-        }
+        Path above = DurableFiles.nearestExisting(directory);
         PosixFileAttributes owner = Files.readAttributes(above, PosixFileAttributes.class);
         return new NodeUser(owner.owner(), owner.group(), above);
     }

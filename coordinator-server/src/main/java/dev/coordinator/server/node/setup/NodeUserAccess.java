@@ -1,14 +1,15 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
+import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.io.ShortCommand;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.runtime.AccessFactory;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,15 +61,13 @@ public record NodeUserAccess(String user, AccessProbe probe, PrintWriter warning
                 faults.add("read " + file);
             }
         }
-        Optional<Path> place = written.map(NodeUserAccess::nearestExisting);
+        Optional<Path> place = written.map(DurableFiles::nearestExisting);
         if (place.isPresent() && !probe.succeeds("-w", place.get())) {
             faults.add("write " + place.get());
         }
         if (!faults.isEmpty()) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE,
-                    "the user " + user + " owns the node's data, but can't " + String.join(", or ", faults)
-                            + ". Check the folders above, and run: chown " + user + " FILE");
+            throw usage("the user " + user + " owns the node's data, but can't " + String.join(", or ", faults)
+                    + ". Check the folders above, and run: chown " + user + " FILE");
         }
         if (user.equals(SystemService.USER)) {
             read.stream()
@@ -84,14 +83,6 @@ public record NodeUserAccess(String user, AccessProbe probe, PrintWriter warning
         } catch (IOException missing) {
             return false;
         }
-    }
-
-    private static Path nearestExisting(Path path) {
-        Path place = path.toAbsolutePath();
-        while (!Files.exists(place) && place.getParent() != null) {
-            place = place.getParent();
-        }
-        return place;
     }
 
     private static List<Path> filesOf(NodeConfiguration configuration, Time time) throws IOException {

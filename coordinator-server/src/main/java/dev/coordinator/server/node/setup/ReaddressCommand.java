@@ -1,5 +1,7 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import dev.coordinator.server.cluster.AddressChanges;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
@@ -8,9 +10,8 @@ import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerInvocation;
-import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.ConfigurationMapper;
 import dev.coordinator.server.node.runtime.NodeTlsContexts;
 import dev.coordinator.server.node.runtime.StartupChecks;
@@ -21,15 +22,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
 /** Gives a stopped node new addresses for the nodes of its cluster, when too many have moved to elect a leader. */
 @CommandLine.Command(
         name = "readdress",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Use the addresses in cluster.nodes, after most or all nodes have moved.",
             "",
@@ -38,7 +35,7 @@ import picocli.CommandLine;
             "use `coordctl cluster move` instead."
         },
         footer = {"", "  coordinator-server readdress --config FILE", "  coordinator-server --config FILE"})
-public final class ReaddressCommand implements Callable<Integer> {
+public final class ReaddressCommand extends NodeCommand {
 
     @CommandLine.Mixin
     private ConfigurationOptions configuration = new ConfigurationOptions();
@@ -49,13 +46,10 @@ public final class ReaddressCommand implements Callable<Integer> {
                     "Continue although something listens at an old address: another program, or a node that has both.")
     private boolean evenIfOthersAnswer;
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
-        readdress(configuration.load(spec));
+        readdress(configuration.load(this));
         return ServerExitStatus.OK;
     }
 
@@ -68,10 +62,10 @@ public final class ReaddressCommand implements Callable<Integer> {
     }
 
     private void readdress(NodeConfiguration loaded) throws IOException, InterruptedException {
-        NodeTlsContexts tls = StartupChecks.requireFiles(loaded, ServerInvocation.timeOf(spec));
+        NodeTlsContexts tls = StartupChecks.requireFiles(loaded, time());
         List<String> missing = tls.missingNames(loaded.self());
         if (!missing.isEmpty()) {
-            throw new CommandException(ServerExitStatus.USAGE, String.join("\n", missing));
+            throw usage(String.join("\n", missing));
         }
         RaftNodeConfig settings = ConfigurationMapper.raft(loaded, tls.raft());
         NodeUser user = NodeUser.ofDataDirectory(settings.directory());
@@ -80,9 +74,7 @@ public final class ReaddressCommand implements Callable<Integer> {
             return decide(known, ConfigurationMapper.roster(loaded), settings);
         });
         user.own(settings.directory());
-        spec.commandLine()
-                .getOut()
-                .println(
+        out().println(
                         changes.changes().isEmpty()
                                 ? "Nothing to change: this node uses the addresses in cluster.nodes."
                                 : "Do the same on the other nodes, and start them. Then update the endpoints of the clients.");
@@ -94,15 +86,13 @@ public final class ReaddressCommand implements Callable<Integer> {
         try {
             changes = AddressChanges.between(known, configured);
         } catch (IllegalArgumentException shared) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE,
-                    "cluster.nodes: " + shared.getMessage() + ". List every node of the cluster: "
-                            + known.members().keySet());
+            throw usage("cluster.nodes: " + shared.getMessage() + ". List every node of the cluster: "
+                    + known.members().keySet());
         }
         if (!evenIfOthersAnswer) {
-            requireOldAddressesUnused(changes, new ClusterProbe(settings, 0, ServerInvocation.timeOf(spec)));
+            requireOldAddressesUnused(changes, new ClusterProbe(settings, 0, time()));
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         for (ClusterMember old : known.members().values()) {
             String addresses = configured
                     .member(old.id())
@@ -140,8 +130,7 @@ public final class ReaddressCommand implements Callable<Integer> {
     }
 
     private static CommandException refusal(String reason) {
-        return new CommandException(
-                ServerExitStatus.DATA_REFUSED,
+        return CommandException.refusal(
                 reason + ". Never run a node and a copy of it: two clusters would grant the same leases. Nothing was"
                         + " changed");
     }

@@ -1,6 +1,10 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.refusal;
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile;
@@ -10,8 +14,8 @@ import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerInvocation;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.ConfigurationMapper;
 import dev.coordinator.server.node.setup.RecoveredRoster.BackupSummaryText;
@@ -31,7 +35,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -39,9 +42,6 @@ import picocli.CommandLine;
 /** Writes the state of a survivor of a lost quorum to a backup, from which a new cluster can start. */
 @CommandLine.Command(
         name = "recover",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Save this node's state to a backup, after most nodes were PERMANENTLY LOST.",
             "The node must be stopped; its data is retired. Start a new cluster from the",
@@ -55,7 +55,7 @@ import picocli.CommandLine;
             "  coordinator-server recover --config n2.yaml /safe/place/n2.backup",
             "  coordinator-server recover --config n2.yaml --look"
         })
-public final class RecoverCommand implements Callable<Integer> {
+public final class RecoverCommand extends NodeCommand {
 
     private static final int MAX_CONNECT_MILLIS = 1_000;
 
@@ -86,15 +86,12 @@ public final class RecoverCommand implements Callable<Integer> {
     @CommandLine.Mixin
     private ClusterIdConfirmation clusterIdConfirmation = new ClusterIdConfirmation();
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
-        NodeConfiguration loaded = configuration.load(spec);
+        NodeConfiguration loaded = configuration.load(this);
         LoggingSetup.apply(loaded.log());
         requireTarget();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         try (OfflineLogReader log = OfflineLogReader.open(ConfigurationMapper.raft(loaded))) {
             Survivor survivor = read(log, loaded);
@@ -119,12 +116,10 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private void requireTarget() throws IOException {
         if (look != file.toString().isEmpty()) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "Name the BACKUP file, or use --look to write none.");
+            throw wrongArguments("Name the BACKUP file, or use --look to write none.");
         }
         if (file.toString().equals("-")) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(),
+            throw wrongArguments(
                     "BACKUP must be a file, not standard output: it has to be on a disk before the data is retired.");
         }
         if (!look && Files.exists(file)) {
@@ -143,11 +138,9 @@ public final class RecoverCommand implements Callable<Integer> {
     private void requireVote(RecoveredRoster nodes) throws CommandException {
         Optional<String> withoutVote = nodes.withoutVote();
         if (withoutVote.isPresent() && !evenWithoutVote) {
-            throw new CommandException(
-                    ServerExitStatus.DATA_REFUSED,
-                    withoutVote.get()
-                            + ". It may lack all later decisions. Use a survivor that votes, or the last backup."
-                            + " If there is neither, use --even-without-vote");
+            throw refusal(withoutVote.get()
+                    + ". It may lack all later decisions. Use a survivor that votes, or the last backup."
+                    + " If there is neither, use --even-without-vote");
         }
     }
 
@@ -157,15 +150,12 @@ public final class RecoverCommand implements Callable<Integer> {
                 ? List.of()
                 : nodes.others().stream().filter(RecoverCommand::answers).toList();
         if (!answering.isEmpty()) {
-            throw new CommandException(
-                    ServerExitStatus.DATA_REFUSED,
-                    answering.stream()
-                                    .map(clusterMember ->
-                                            "node " + clusterMember.id() + " answers at " + clusterMember.raft())
-                                    .collect(Collectors.joining(", "))
-                            + ". If the cluster runs there, don't create a second one: check coordctl cluster status,"
-                            + " and start this node. Otherwise stop what answers; if it is another service, use"
-                            + " --even-if-others-answer");
+            throw refusal(answering.stream()
+                            .map(clusterMember -> "node " + clusterMember.id() + " answers at " + clusterMember.raft())
+                            .collect(Collectors.joining(", "))
+                    + ". If the cluster runs there, don't create a second one: check coordctl cluster status,"
+                    + " and start this node. Otherwise stop what answers; if it is another service, use"
+                    + " --even-if-others-answer");
         }
     }
 
@@ -185,8 +175,7 @@ public final class RecoverCommand implements Callable<Integer> {
         LogReplayer logReplayer = new LogReplayer();
         OfflineLogReader.LogEnd logEnd = log.replay(logReplayer, Long.MAX_VALUE);
         if (logEnd.index() == 0) {
-            throw new CommandException(
-                    ServerExitStatus.DATA_REFUSED, loaded.node().dataDir() + " is empty: this node has no state");
+            throw refusal(loaded.node().dataDir() + " is empty: this node has no state");
         }
         BackupMetadata backupMetadata = new BackupMetadata(
                 loaded.cluster().id(),
@@ -194,7 +183,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 BackupMetadata.BackupOrigin.SURVIVOR,
                 logEnd.index(),
                 logEnd.term(),
-                ServerInvocation.timeOf(spec).millis(),
+                time().millis(),
                 ServerVersion.current());
         RecoveredRoster nodes = new RecoveredRoster(
                 new NodeId(loaded.node().id()),
@@ -220,8 +209,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 "  its log ends with entry %d of term %d%n    of %s, %s this machine's clock%n",
                 backup.metadata().logIndex(),
                 backup.metadata().term(),
-                BackupSummaryText.time(newest),
-                BackupSummaryText.distance(newest, ServerInvocation.timeOf(spec).millis()));
+                WallTimeText.of(newest),
+                BackupSummaryText.distance(newest, time().millis()));
         out.printf("  it holds %s%n", BackupSummaryText.contents(backup));
         survivor.nodes().lines().forEach(out::println);
         survivor.nodes().withoutVote().ifPresent(why -> {
@@ -284,9 +273,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 given = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
             }
             if (given == null || !given.strip().equals(clusterId)) {
-                throw new CommandException(
-                        ServerExitStatus.USAGE,
-                        "Nothing was changed. To confirm, type the cluster id or use --confirm " + clusterId);
+                throw usage("Nothing was changed. To confirm, type the cluster id or use --confirm " + clusterId);
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.setup;
 
+import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
@@ -9,8 +10,6 @@ import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.StorageId;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -79,7 +78,7 @@ record RecoveredRoster(
     private static String changeText(RecordedChange last) {
         String by = last.change().requester().name();
         return last.change().member().id() + " " + last.change().kind().name().toLowerCase(Locale.ROOT)
-                + (by.isEmpty() ? "" : " by " + by) + ", " + BackupSummaryText.time(last.wallMillis());
+                + (by.isEmpty() ? "" : " by " + by) + ", " + WallTimeText.of(last.wallMillis());
     }
 
     /**
@@ -118,12 +117,6 @@ record RecoveredRoster(
 
         private static String counted(long count, String noun) {
             return count + " " + noun + (count == 1 ? "" : "s");
-        }
-
-        static String time(long wallMillis) {
-            return Instant.ofEpochMilli(wallMillis)
-                    .truncatedTo(ChronoUnit.SECONDS)
-                    .toString();
         }
 
         /** How a time relates to a clock, which the caller names after this text. */

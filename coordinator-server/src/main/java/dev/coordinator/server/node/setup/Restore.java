@@ -1,6 +1,8 @@
 package dev.coordinator.server.node.setup;
 
-import dev.coordinator.common.text.RestoreDigest;
+import static dev.coordinator.server.node.command.CommandException.usage;
+
+import dev.coordinator.common.backup.RestoredClusterId;
 import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.Recovery;
 import dev.coordinator.lease.Requester;
@@ -9,13 +11,11 @@ import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -32,7 +32,7 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
 
     /** Starts a restore of {@code stored} with a new id. */
     public static Restore begin(LoadedBackup stored, RestoreOptions options, long wallMillis) {
-        return new Restore(stored, options, new RestoredClusterId(wallMillis, digest(stored, options, wallMillis)));
+        return new Restore(stored, options, idOf(stored, options, wallMillis));
     }
 
     /**
@@ -43,23 +43,23 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
     static Restore resume(String clusterId, LoadedBackup stored, RestoreOptions options, long wallMillis)
             throws CommandException {
         RestoredClusterId id = RestoredClusterId.parse(clusterId)
-                .orElseThrow(() -> refusal("cluster.id: \"" + clusterId
+                .orElseThrow(() -> usage("cluster.id: \"" + clusterId
                         + "\" was not created for a restore. Create one for the whole cluster:"
                         + " coordinator-server new-cluster-id --restore BACKUP"));
-        if (!id.digest().equals(digest(stored, options, id.createdMillis()))) {
-            throw refusal("cluster.id: " + clusterId + " was created for another file, or with other options than this"
+        if (!id.equals(idOf(stored, options, id.createdMillis()))) {
+            throw usage("cluster.id: " + clusterId + " was created for another file, or with other options than this"
                     + " restore's ("
                     + (options.text().isEmpty() ? "none" : options.text().strip())
                     + "). Restore every node from the same file with the same options");
         }
         Duration age = Duration.between(Instant.ofEpochMilli(id.createdMillis()), Instant.ofEpochMilli(wallMillis));
         if (age.compareTo(MAX_AGE) > 0) {
-            throw refusal("cluster.id: " + clusterId + " was created " + age.toHours()
+            throw usage("cluster.id: " + clusterId + " was created " + age.toHours()
                     + " h ago and may have been used already. Create a new one for a new restore. To add a node to a"
                     + " running cluster, use join instead");
         }
         if (age.compareTo(MAX_CLOCK_DIFFERENCE.negated()) < 0) {
-            throw refusal(
+            throw usage(
                     "cluster.id: " + clusterId + " was created " + age.negated().toSeconds()
                             + " s in the future of this machine's clock. Correct the wrong clock. If it is the other"
                             + " machine's, create a new id");
@@ -67,8 +67,8 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
         return new Restore(stored, options, id);
     }
 
-    private static String digest(LoadedBackup stored, RestoreOptions options, long createdMillis) {
-        return RestoreDigest.of(stored.fingerprint(), createdMillis, options.epochFloor(), options.unsafeNow());
+    private static RestoredClusterId idOf(LoadedBackup stored, RestoreOptions options, long createdMillis) {
+        return RestoredClusterId.of(stored.fingerprint(), createdMillis, options.epochFloor(), options.unsafeNow());
     }
 
     /**
@@ -79,14 +79,14 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
     public StateSnapshot state() throws IOException {
         Optional<String> defect = stored.findDefect();
         if (defect.isPresent()) {
-            throw refusal("the backup can't be restored: " + defect.get());
+            throw usage("the backup can't be restored: " + defect.get());
         }
         Recovery recovery =
                 new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), requester(stored.backup()));
         Recovery.RecoveryResult outcome = recovery.recover(
                 stored.backup().snapshot(), stored.backup().metadata().savedMillis());
         if (outcome instanceof Recovery.RecoveryResult.Unrecoverable refused) {
-            throw refusal(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
+            throw usage(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
         }
         return RestoredJobs.mark(((Recovery.RecoveryResult.Recovered) outcome).snapshot());
     }
@@ -135,35 +135,6 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
                 "restore", "entry " + backupMetadata.logIndex() + " of cluster " + backupMetadata.clusterId());
     }
 
-    private static CommandException refusal(String why) {
-        return new CommandException(ServerExitStatus.USAGE, why);
-    }
-
-    /**
-     * Id of a restored cluster. It is in every node's configuration, and so makes sure that all nodes restore the same.
-     *
-     * <p>As text {@code restored-1795451340123-9f86d081884c7d65}.
-     *
-     * @param createdMillis wall-clock time of its creation; the state is recovered as of then
-     * @param digest digest of the backup file and the options; 16 hexadecimal digits
-     */
-    public record RestoredClusterId(long createdMillis, String digest) {
-
-        private static final Pattern SHAPE = Pattern.compile("restored-(\\d{1,16})-([0-9a-f]{16})");
-
-        /** Reads the format of {@link #text}; empty for any other id. */
-        static Optional<RestoredClusterId> parse(String clusterId) {
-            Matcher parts = SHAPE.matcher(clusterId);
-            return parts.matches()
-                    ? Optional.of(new RestoredClusterId(Long.parseLong(parts.group(1)), parts.group(2)))
-                    : Optional.empty();
-        }
-
-        public String text() {
-            return "restored-" + createdMillis + "-" + digest;
-        }
-    }
-
     /** Options of a restore. They must be the same for all commands of one restore. */
     public static final class RestoreOptions {
 
@@ -192,6 +163,12 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
 
         Optional<Boolean> retiresOldNodes() {
             return Optional.ofNullable(retiresOldNodes);
+        }
+
+        void requireBackupIfGiven(@Nullable Path backup) throws CommandException {
+            if (backup == null && !allText().isEmpty()) {
+                throw usage(allText().strip() + " needs --restore BACKUP.");
+            }
         }
 
         long epochFloor() {

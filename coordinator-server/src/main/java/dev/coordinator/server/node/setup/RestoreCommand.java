@@ -9,9 +9,8 @@ import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
-import dev.coordinator.server.node.command.ServerInvocation;
-import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.ConfigurationMapper;
 import dev.coordinator.server.node.setup.BootstrapCommand.NewClusterCheck;
 import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
@@ -25,16 +24,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 
 /** Creates the data directory of a node of a restored cluster. */
 @CommandLine.Command(
         name = "restore",
-        mixinStandardHelpOptions = true,
-        versionProvider = ServerVersion.class,
-        sortOptions = false,
         description = {
             "Create the data directory of one node of a NEW cluster from a backup.",
             "",
@@ -49,7 +44,7 @@ import picocli.CommandLine;
             "  coordinator-server new-cluster-id --restore monday.backup",
             "  coordinator-server restore --config n1.yaml monday.backup"
         })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends NodeCommand {
 
     @CommandLine.Mixin
     private ConfigurationOptions configuration = new ConfigurationOptions();
@@ -66,22 +61,11 @@ public final class RestoreCommand implements Callable<Integer> {
     @CommandLine.Mixin
     private ClusterIdConfirmation clusterIdConfirmation = new ClusterIdConfirmation();
 
-    @CommandLine.Spec
-    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
     @Override
     public Integer call() throws Exception {
-        NodeConfiguration loaded = configuration.load(spec);
+        NodeConfiguration loaded = configuration.load(this);
         LoggingSetup.apply(loaded.log());
-        createData(
-                loaded,
-                file,
-                options,
-                "",
-                check,
-                clusterIdConfirmation,
-                spec.commandLine().getOut(),
-                ServerInvocation.timeOf(spec));
+        createData(loaded, file, options, "", check, clusterIdConfirmation, out(), time());
         return ServerExitStatus.OK;
     }
 

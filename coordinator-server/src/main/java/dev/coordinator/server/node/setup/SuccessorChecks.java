@@ -1,10 +1,12 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+import static dev.coordinator.server.node.setup.NodeInstallPlanner.refusal;
+
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.server.node.command.CommandException;
-import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.setup.InstallFacts.FoundData;
 import dev.coordinator.server.node.setup.InstallFacts.InstalledNode;
 import dev.coordinator.server.node.setup.InstallFacts.PemText;
@@ -140,11 +142,7 @@ final class SuccessorChecks {
         try {
             return PemFile.certificates(pem);
         } catch (IllegalArgumentException damaged) {
-            throw new CommandException(ServerExitStatus.USAGE, name + " " + damaged.getMessage() + ".");
+            throw usage(name + " " + damaged.getMessage() + ".");
         }
-    }
-
-    private static CommandException refusal(String message) {
-        return new CommandException(ServerExitStatus.DATA_REFUSED, message + ". Nothing was changed.");
     }
 }

@@ -1,5 +1,7 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.command.CommandException.usage;
+
 import dev.coordinator.common.io.ShortCommand;
 import dev.coordinator.common.io.ShortCommand.CommandOutcome;
 import dev.coordinator.server.node.command.CommandException;
@@ -63,8 +65,7 @@ final class SystemService {
     static SystemService ofThisMachine(Map<String, String> environment, PrintWriter out, Time time)
             throws CommandException, URISyntaxException {
         if (!NodeUser.runsAsRoot()) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE,
+            throw usage(
                     "only root can install the service. Use sudo, or choose your own places with --config and --data.");
         }
         Path jar = Path.of(SystemService.class
@@ -108,14 +109,11 @@ final class SystemService {
 
     private void requireUsableArchive() throws IOException {
         if (!Files.exists(unitOfArchive())) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE,
-                    "this program is not part of a package or an unpacked archive, so it can't install a service."
-                            + " Use --config and --data.");
+            throw usage("this program is not part of a package or an unpacked archive, so it can't install a service."
+                    + " Use --config and --data.");
         }
         if (HIDDEN_FOLDERS.stream().anyMatch(folder -> archive.startsWith(root.resolve(folder)))) {
-            throw new CommandException(
-                    ServerExitStatus.USAGE,
+            throw usage(
                     "the service could not read " + archive + ". Unpack the archive in /opt, and run it from there.");
         }
     }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.common.text.RestoreDigest;
+import com.google.common.hash.Hashing;
+import dev.coordinator.common.backup.BackupFraming;
+import dev.coordinator.common.backup.RestoredClusterId;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
@@ -88,9 +90,10 @@ final class BackupFileTest {
         LoadedBackup stored = BackupFile.read(file);
         assertThat(BackupFile.read(copy).fingerprint()).isEqualTo(stored.fingerprint());
         assertThat(BackupFile.read(other).fingerprint()).isNotEqualTo(stored.fingerprint());
-        assertThat(RestoreDigest.of(stored.fingerprint(), 1, 0, false))
+        assertThat(RestoredClusterId.of(stored.fingerprint(), 1, 0, false).digest())
                 .matches("[0-9a-f]{16}")
-                .isNotEqualTo(RestoreDigest.of(stored.fingerprint(), 1, 0, true));
+                .isNotEqualTo(
+                        RestoredClusterId.of(stored.fingerprint(), 1, 0, true).digest());
     }
 
     @Test
@@ -111,7 +114,7 @@ final class BackupFileTest {
         BackupFile.write(file, backup(1));
         byte[] whole = Files.readAllBytes(file);
 
-        for (int length = BackupFile.MAGIC.length; length < whole.length; length++) {
+        for (int length = BackupFraming.MAGIC_BYTES; length < whole.length; length++) {
             Files.write(file, Arrays.copyOf(whole, length));
             assertRejected("is truncated after");
         }
@@ -166,7 +169,7 @@ final class BackupFileTest {
     private void changeHeader(Change change) throws IOException {
         BackupFile.write(file, backup(1));
         ByteBuffer whole = ByteBuffer.wrap(Files.readAllBytes(file));
-        byte[] magic = new byte[BackupFile.MAGIC.length];
+        byte[] magic = new byte[BackupFraming.MAGIC_BYTES];
         whole.get(magic);
         byte[] header = new byte[whole.getInt()];
         whole.get(header);
@@ -178,7 +181,7 @@ final class BackupFileTest {
         out.put(magic)
                 .putInt(changed.length)
                 .put(changed)
-                .putInt(BackupFile.checksum(changed))
+                .putInt(Hashing.crc32c().hashBytes(changed).asInt())
                 .put(whole);
         Files.write(file, out.array());
     }

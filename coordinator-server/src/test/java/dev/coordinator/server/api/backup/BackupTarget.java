@@ -2,6 +2,7 @@ package dev.coordinator.server.api.backup;
 
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
+import dev.coordinator.common.backup.BackupFraming;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile.BackupException;
 import dev.coordinator.server.api.backup.BackupFile.BackupReader;
@@ -24,7 +25,7 @@ public final class BackupTarget implements FuzzTarget {
     @Override
     public boolean accepts(byte[] input) throws IOException {
         Optional<LoadedBackup> asItIs = read(input);
-        Optional<LoadedBackup> fitting = read(ChecksumFixer.ofBackup(input, BackupFile.MAGIC.length));
+        Optional<LoadedBackup> fitting = read(ChecksumFixer.ofBackup(input, BackupFraming.MAGIC_BYTES));
         require(asItIs.isEmpty() || asItIs.equals(fitting), "a backup is read whose checksums don't match");
         return fitting.isPresent();
     }
