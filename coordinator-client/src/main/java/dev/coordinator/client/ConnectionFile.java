@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -57,8 +56,8 @@ public final class ConnectionFile {
         if (certificates.isEmpty()) {
             throw incomplete(name, "CA certificate");
         }
-        checked(name, ClientToken.from(() -> firstToken)::get);
-        endpoints = checked(name, () -> Endpoint.parseAll(nodes));
+        TextFiles.parse(name, ClientToken.from(() -> firstToken)::get);
+        endpoints = TextFiles.parse(name, () -> Endpoint.parseAll(nodes));
         site = text.value("site");
         nodeSites = nodeSites(name, text, endpoints.size());
         // Readers of PEM files ignore the text around a certificate.
@@ -112,7 +111,7 @@ public final class ConnectionFile {
         if (value == null || value.isEmpty()) {
             throw new IllegalArgumentException(VARIABLE + " is not set. Set it to the path of a connection file");
         }
-        return checked(VARIABLE, () -> of(value));
+        return TextFiles.parse(VARIABLE, () -> of(value));
     }
 
     /** Returns the gRPC endpoints of the nodes. */
@@ -191,14 +190,6 @@ public final class ConnectionFile {
 
     private static String value(String name, ConnectionText text, String key) {
         return text.value(key).orElseThrow(() -> incomplete(name, "line '" + key + " = ...'"));
-    }
-
-    private static <T> T checked(String name, Supplier<T> value) {
-        try {
-            return value.get();
-        } catch (IllegalArgumentException invalid) {
-            throw new IllegalArgumentException(name + ": " + invalid.getMessage(), invalid);
-        }
     }
 
     private static IllegalArgumentException incomplete(String name, String missing) {

@@ -1,5 +1,7 @@
 package dev.coordinator.client;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
@@ -35,15 +37,18 @@ public record Incarnation(long number, List<Long> supersedes) {
 
     public Incarnation {
         supersedes = List.copyOf(supersedes);
-        check(number != 0, "an incarnation must not be 0");
-        check(
+        checkArgument(number != 0, "an incarnation must not be 0");
+        checkArgument(
                 supersedes.size() <= MAX_SUPERSEDED,
-                "supersedes must be at most " + MAX_SUPERSEDED + ", was " + supersedes.size());
+                "supersedes must be at most %s, was %s",
+                MAX_SUPERSEDED,
+                supersedes.size());
         Set<Long> seen = new HashSet<>(Set.of(0L, number));
         for (long each : supersedes) {
-            check(
+            checkArgument(
                     seen.add(each),
-                    "supersedes must be earlier incarnations, each named once, was " + Long.toUnsignedString(each));
+                    "supersedes must be earlier incarnations, each named once, was %s",
+                    Long.toUnsignedString(each));
         }
     }
 
@@ -59,11 +64,5 @@ public record Incarnation(long number, List<Long> supersedes) {
      */
     public Incarnation superseding(List<Long> dead) {
         return new Incarnation(number, dead);
-    }
-
-    private static void check(boolean allowed, String rule) {
-        if (!allowed) {
-            throw new IllegalArgumentException(rule);
-        }
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.hash.Hashing;
 import dev.coordinator.client.internal.KernelFiles;
 import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.client.internal.StateStore;
@@ -24,7 +25,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /**
  * Files of one instance in a state directory: an {@link InstanceLock}, and the record of its incarnations.
@@ -184,9 +184,7 @@ final class StateFiles implements StateStore.LockedIncarnations {
     }
 
     private static String checksum(String body) {
-        CRC32 sum = new CRC32();
-        sum.update(body.getBytes(ISO_8859_1));
-        return Long.toHexString(sum.getValue());
+        return Long.toHexString(Hashing.crc32().hashString(body, ISO_8859_1).padToLong());
     }
 
     @Override

@@ -10,10 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -69,8 +66,7 @@ final class TransportCheck {
     }
 
     private static void beginCall(ChannelCredentials credentials) {
-        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("coordinator-check", true), NioIoHandler.newFactory());
+        EventLoopGroup thread = GrpcChannels.newEventLoops("coordinator-check", 1);
         try {
             ManagedChannel channel = NettyChannelBuilder.forAddress(
                             InetSocketAddress.createUnresolved("localhost", 1), credentials)

@@ -27,6 +27,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -144,13 +145,8 @@ public final class CommandContext {
      * @throws UsageException if the name is invalid
      */
     public Optional<String> site() {
-        try {
-            return OwnSite.of(
-                    environmentVariable(OwnSite.VARIABLE),
-                    resolved.connectionFile().flatMap(ConnectionFile::site));
-        } catch (IllegalArgumentException invalid) {
-            throw new UsageException(invalid.getMessage() + ".");
-        }
+        Optional<String> ofFile = resolved.connectionFile().flatMap(ConnectionFile::site);
+        return CommonOptions.requireValid(() -> OwnSite.of(environmentVariable(OwnSite.VARIABLE), ofFile));
     }
 
     /** Token that authenticates coordctl to the nodes, if there is one. */
@@ -251,6 +247,16 @@ public final class CommandContext {
     /** The user who runs this, such as {@code alice@laptop}. */
     public String userAtHost() {
         return environment.userAtHost().get();
+    }
+
+    /** The host name that programs in the same pod see; empty outside Linux. The variable HOSTNAME may differ. */
+    public Optional<String> kernelHostName() {
+        try {
+            return Optional.of(
+                    Files.readString(root().resolve("proc/sys/kernel/hostname")).strip());
+        } catch (IOException notLinux) {
+            return Optional.empty();
+        }
     }
 
     /** Prints a warning and asks for confirmation: returns true only if the user types {@code word}. */

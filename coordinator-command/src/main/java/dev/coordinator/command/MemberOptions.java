@@ -55,13 +55,9 @@ public final class MemberOptions {
         if (leaseTtl != null) {
             CommonOptions.requireRange("--lease-ttl", leaseTtl, Duration.ofSeconds(1), Duration.ofHours(3));
         }
-        try {
-            return new Member(pool, instance, address, priority, labels)
-                    .spread(spread)
-                    .leaseTtl(leaseTtl == null ? Duration.ZERO : leaseTtl);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(e.getMessage() + ".");
-        }
+        return CommonOptions.requireValid(() -> new Member(pool, instance, address, priority, labels)
+                .spread(spread)
+                .leaseTtl(leaseTtl == null ? Duration.ZERO : leaseTtl));
     }
 
     /** Like {@link #member}, but leaves all options out if one of them is wrong. */

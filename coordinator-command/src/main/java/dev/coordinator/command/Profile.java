@@ -1,5 +1,6 @@
 package dev.coordinator.command;
 
+import com.google.common.base.CharMatcher;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.text.SpellingSuggestion;
 import java.io.IOException;
@@ -31,6 +32,10 @@ record Profile(Map<String, OptionValue> optionValues) {
 
     /** Replacement for bytes that are invalid in the file's encoding. */
     private static final char UNREADABLE = '\uFFFD';
+
+    /** Includes non-breaking and zero-width spaces, which text copied from a web page contains. */
+    private static final CharMatcher SPACES = CharMatcher.forPredicate(
+            each -> Character.isWhitespace(each) || Character.isSpaceChar(each) || each == '\u200B');
 
     /**
      * Value as the user wrote it, and where it was set.
@@ -66,7 +71,7 @@ record Profile(Map<String, OptionValue> optionValues) {
         int number = 0;
         for (String line : lines(path)) {
             number++;
-            String text = trimmed(line);
+            String text = SPACES.trimFrom(line);
             if (text.isEmpty() || text.startsWith("#")) {
                 continue;
             }
@@ -87,7 +92,7 @@ record Profile(Map<String, OptionValue> optionValues) {
         if (equals < 0) {
             throw new UsageException(source + ": expected 'key = value' or '[profile]'.");
         }
-        String key = trimmed(text.substring(0, equals));
+        String key = SPACES.trimFrom(text.substring(0, equals));
         if (!KEYS.contains(key)) {
             throw new UsageException(source + ": unknown key '" + key + "'"
                     + SpellingSuggestion.of(key, KEYS)
@@ -115,29 +120,9 @@ record Profile(Map<String, OptionValue> optionValues) {
 
     /** A value without surrounding spaces and quotes, as in shells and YAML. */
     static String unquoted(String value) {
-        String bare = trimmed(value);
+        String bare = SPACES.trimFrom(value);
         int last = bare.length() - 1;
         boolean isQuoted = last > 0 && bare.charAt(0) == bare.charAt(last) && "\"'".indexOf(bare.charAt(0)) >= 0;
         return isQuoted ? bare.substring(1, last) : bare;
-    }
-
-    /**
-     * Without leading and trailing spaces, including non-breaking and zero-width ones that text copied from a web page
-     * contains.
-     */
-    private static String trimmed(String text) {
-        int from = 0;
-        int to = text.length();
-        while (from < to && isSpace(text.charAt(from))) {
-            from++;
-        }
-        while (from < to && isSpace(text.charAt(to - 1))) {
-            to--;
-        }
-        return text.substring(from, to);
-    }
-
-    private static boolean isSpace(char character) {
-        return Character.isWhitespace(character) || Character.isSpaceChar(character) || character == '\u200B';
     }
 }

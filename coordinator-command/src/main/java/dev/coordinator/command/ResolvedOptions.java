@@ -149,11 +149,9 @@ final class ResolvedOptions {
             // time.
             System.setProperty(TRUST_STORE, "NONE");
         }
-        try {
-            return tls.isPresent() ? tls.get().credentials() : InsecureChannelCredentials.create();
-        } catch (IllegalArgumentException invalid) {
-            throw new UsageException(invalid.getMessage() + ".");
-        }
+        return tls.isPresent()
+                ? CommonOptions.requireValid(tls.get()::credentials)
+                : InsecureChannelCredentials.create();
     }
 
     /**
@@ -191,10 +189,8 @@ final class ResolvedOptions {
 
     private static ClientToken checked(ClientToken token, String origin) {
         try {
-            token.get();
+            var _ = CommonOptions.requireValid(origin, token::get);
             return token;
-        } catch (IllegalArgumentException invalid) {
-            throw new UsageException(origin + ": " + invalid.getMessage() + ".");
         } catch (UncheckedIOException unread) {
             throw new UsageException("The token can't be read: " + unread.getMessage() + ".");
         }
@@ -298,11 +294,7 @@ final class ResolvedOptions {
     }
 
     private static <T> T parsed(OptionValue optionValue, Function<String, T> parser) {
-        try {
-            return parser.apply(requireValue(optionValue));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(optionValue.source() + ": " + e.getMessage() + ".");
-        }
+        return CommonOptions.requireValid(optionValue.source(), () -> parser.apply(requireValue(optionValue)));
     }
 
     enum OutputFormat {

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.bench;
 
-import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.time.Time;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -24,7 +24,7 @@ final class LoadGenerator implements AutoCloseable {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(200);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final EventLoopGroup loops = ClusterClient.newEventLoops(
+    private final EventLoopGroup loops = GrpcChannels.newEventLoops(
             "coordctl-bench", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     private final Time time;
     private final ScheduledExecutorService ticker;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
-import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.time.Time;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class Site implements AutoCloseable {
 
     static Site start(Time time, SitePlan plan, SiteInstance.Connector connector) {
         return new Site(
-                time, ClusterClient.newEventLoops("site", Runtime.getRuntime().availableProcessors()), plan, connector);
+                time, GrpcChannels.newEventLoops("site", Runtime.getRuntime().availableProcessors()), plan, connector);
     }
 
     /** @param loops run the instances and their timers: one thread for the timers of all would slow the load down */

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.CommonOptions;
 import dev.coordinator.command.connection.ClusterClient;
@@ -134,7 +135,7 @@ public final class WatcherBenchCommand extends CliCommand {
         private final LatencyRecorder latencies = new LatencyRecorder();
         private volatile String failure = "";
         private final List<ManagedChannel> channels = new ArrayList<>();
-        private final EventLoopGroup loops = ClusterClient.newEventLoops("coordctl-watchers", 1);
+        private final EventLoopGroup loops = GrpcChannels.newEventLoops("coordctl-watchers", 1);
 
         /**
          * Opens the watches.

@@ -40,7 +40,8 @@ public final class LinkTable {
     }
 
     Optional<NodeLink> link(String from, String to) {
-        return reported(from, to)
+        return reports(from, to)
+                .findFirst()
                 .map(link -> isCutOff(link) ? link.toBuilder().setBroken(true).build() : link);
     }
 
@@ -64,18 +65,13 @@ public final class LinkTable {
     }
 
     private boolean isReportedBroken(String from, String to) {
-        return statusesBeginningWith(from)
-                .flatMap(status -> status.getLinksList().stream())
-                .anyMatch(link -> link.getBroken()
-                        && link.getFrom().equals(from)
-                        && link.getTo().equals(to));
+        return reports(from, to).anyMatch(NodeLink::getBroken);
     }
 
-    private Optional<NodeLink> reported(String from, String to) {
+    private Stream<NodeLink> reports(String from, String to) {
         return statusesBeginningWith(from)
                 .flatMap(status -> status.getLinksList().stream())
-                .filter(link -> link.getFrom().equals(from) && link.getTo().equals(to))
-                .findFirst();
+                .filter(link -> link.getFrom().equals(from) && link.getTo().equals(to));
     }
 
     public List<NodeLink> all() {

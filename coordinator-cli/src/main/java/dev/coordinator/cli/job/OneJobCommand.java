@@ -3,10 +3,9 @@ package dev.coordinator.cli.job;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.Consistency;
-import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.Job;
-import dev.coordinator.v1.PoolServiceGrpc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
@@ -28,11 +27,8 @@ public abstract class OneJobCommand extends CliCommand {
         if (job != null) {
             return job;
         }
-        GetPoolRequest request = GetPoolRequest.newBuilder()
-                .setPool(pool)
-                .setConsistency(consistency)
-                .build();
-        List<String> names = cluster.read(PoolServiceGrpc.getGetPoolMethod(), request).getPool().getJobsList().stream()
+
+        List<String> names = PoolQueries.fetch(cluster, pool, consistency).getJobsList().stream()
                 .map(Job::getName)
                 .toList();
         if (names.size() != 1) {

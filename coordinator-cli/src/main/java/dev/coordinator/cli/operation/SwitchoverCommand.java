@@ -4,6 +4,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
 import dev.coordinator.cli.pool.ExplainCommand;
+import dev.coordinator.command.CommonOptions;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.command.connection.ClusterClient;
@@ -189,12 +190,7 @@ public final class SwitchoverCommand extends PoolOperation {
     /** Parses the time and checks it by this machine's clock. The cluster checks it again by its own. */
     private Instant parseTime(String text) {
         Instant now = context.time().instant();
-        Instant at;
-        try {
-            at = ParsedTime.future(text, now, context.zone());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("--at: " + e.getMessage() + ".");
-        }
+        Instant at = CommonOptions.requireValid("--at", () -> ParsedTime.future(text, now, context.zone()));
         if (!at.isAfter(now) || at.isAfter(now.plus(MAX_AHEAD))) {
             throw new UsageException("--at: the time must be in the future, at most 30 days ahead, but is " + at + ".");
         }

@@ -188,10 +188,7 @@ public final class HistoryCommand extends CliCommand {
         if (text.isEmpty()) {
             return Optional.empty();
         }
-        try {
-            return Optional.of(ParsedTime.past(text, context.time().instant(), context.zone()));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(option + ": " + e.getMessage() + ".");
-        }
+        return Optional.of(CommonOptions.requireValid(
+                option, () -> ParsedTime.past(text, context.time().instant(), context.zone())));
     }
 }

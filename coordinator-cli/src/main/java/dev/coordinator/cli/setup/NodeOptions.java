@@ -7,6 +7,7 @@ import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.command.CommonOptions;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.common.text.SiteName;
 import java.util.ArrayList;
@@ -255,11 +256,9 @@ final class NodeOptions {
 
     /** Returns the host as a certificate has it. */
     private static String certified(String option, String node, String host) {
-        try {
-            return new CertificateSubject(node, List.of(host), true).hosts().getFirst();
-        } catch (IllegalArgumentException invalid) {
-            throw new UsageException(option + ": " + invalid.getMessage() + ".");
-        }
+        return CommonOptions.requireValid(
+                option,
+                () -> new CertificateSubject(node, List.of(host), true).hosts().getFirst());
     }
 
     private static InventoryNode known(String option, String name, Map<String, InventoryNode> nodes) {

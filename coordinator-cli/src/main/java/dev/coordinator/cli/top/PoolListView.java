@@ -1,5 +1,6 @@
 package dev.coordinator.cli.top;
 
+import com.google.common.collect.Iterables;
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
@@ -68,12 +69,7 @@ record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Screen
     }
 
     private int selected() {
-        for (int index = 0; index < rows.size(); index++) {
-            if (rows.get(index).getName().equals(view.selected())) {
-                return index;
-            }
-        }
-        return 0;
+        return Math.max(0, Iterables.indexOf(rows, pool -> pool.getName().equals(view.selected())));
     }
 
     private Table table(List<Pool> shown) {

@@ -75,11 +75,16 @@ public final class GrpcChannels {
             return builder.build();
         }
         // The threads that channels share support only TCP.
-        EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("coordinator-unix", true), NioIoHandler.newFactory());
+        EventLoopGroup thread = newEventLoops("coordinator-unix", 1);
         ManagedChannel channel = builder.eventLoopGroup(thread).build();
         onShutdown(channel, () -> stopAfterTermination(channel, thread));
         return channel;
+    }
+
+    /** Network threads that don't keep the process alive. */
+    public static EventLoopGroup newEventLoops(String name, int threads) {
+        return new MultiThreadIoEventLoopGroup(
+                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
     }
 
     /** The channel needs its thread to close the connection. gRPC has no callback for the end of that. */

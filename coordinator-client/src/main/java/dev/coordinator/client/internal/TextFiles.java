@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Reader of text files that users write. */
 public final class TextFiles {
@@ -46,5 +47,14 @@ public final class TextFiles {
             case FileSystemException system when system.getReason() != null -> system.getReason();
             default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         };
+    }
+
+    /** Runs a parser, and puts the origin of its text before the message of an {@link IllegalArgumentException}. */
+    public static <T> T parse(Object origin, Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(origin + ": " + e.getMessage(), e);
+        }
     }
 }

@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -31,10 +32,7 @@ final class StrictJson {
     }
 
     static String text(JsonObject object, String name) throws TokenRefusedException {
-        JsonElement value = object.get(name);
-        if (value != null
-                && value.isJsonPrimitive()
-                && value.getAsJsonPrimitive().isString()) {
+        if (object.get(name) instanceof JsonPrimitive value && value.isString()) {
             return value.getAsString();
         }
         throw new TokenRefusedException("it has no string " + name);
@@ -42,11 +40,8 @@ final class StrictJson {
 
     /** Returns an integer. */
     static long number(JsonObject object, String name) throws TokenRefusedException {
-        JsonElement value = object.get(name);
         try {
-            if (value != null
-                    && value.isJsonPrimitive()
-                    && value.getAsJsonPrimitive().isNumber()) {
+            if (object.get(name) instanceof JsonPrimitive value && value.isNumber()) {
                 return value.getAsBigDecimal().longValueExact();
             }
         } catch (ArithmeticException | NumberFormatException notWhole) {

@@ -11,7 +11,6 @@ import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -95,18 +94,9 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         String origin = tls.authorities().map(Path::toString).orElse("the CA's certificate");
-        for (X509Certificate authority : parse(origin, () -> PemFile.certificates(authorities))) {
+        for (X509Certificate authority : TextFiles.parse(origin, () -> PemFile.certificates(authorities))) {
             store.setCertificateEntry(Integer.toString(store.size()), authority);
         }
         return store;
-    }
-
-    /** Runs a reader of {@link PemFile}, and adds the name of the file to its error. */
-    static <T> T parse(Object file, Supplier<T> reader) {
-        try {
-            return reader.get();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.client.tls;
 
+import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.text.internal.PemFile;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -164,8 +165,8 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
         /** The certificate of the key may be anywhere in the file. */
         static KeyAndChain read(ClientTls.Own own, String certificate, String key) {
             List<X509Certificate> chain =
-                    new ArrayList<>(PemFileContents.parse(own.certificate(), () -> PemFile.certificates(certificate)));
-            PemFile.CertifiedKey pair = PemFileContents.parse(own.key(), () -> PemFile.keyOf(key, chain))
+                    new ArrayList<>(TextFiles.parse(own.certificate(), () -> PemFile.certificates(certificate)));
+            PemFile.CertifiedKey pair = TextFiles.parse(own.key(), () -> PemFile.keyOf(key, chain))
                     .orElseThrow(() -> new IllegalArgumentException(
                             own.key() + ": this key doesn't belong to the certificate in " + own.certificate()));
             chain.remove(pair.certificate());

@@ -11,9 +11,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
@@ -311,16 +308,10 @@ public final class ClusterClient implements AutoCloseable {
                         time, absent, NodeConnection.openChannel(absent, credentials, token, group())));
     }
 
-    /** Creates event loops for {@link #openChannel}. Their threads don't keep the process alive. */
-    public static EventLoopGroup newEventLoops(String name, int threads) {
-        return new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
-    }
-
     /** Event loop of all connections. Thread-safe, as {@link #openAnonymousChannel} is. */
     private synchronized EventLoopGroup group() {
         if (group == null) {
-            group = newEventLoops("coordctl-network", 1);
+            group = GrpcChannels.newEventLoops("coordctl-network", 1);
         }
         return group;
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.command.connection;
 
+import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.GetPoolRequest;
@@ -26,10 +27,13 @@ public final class PoolQueries {
 
     /** Reads the pool; fails if there is none. */
     public static Pool fetch(ClusterClient cluster, String pool) {
-        return cluster.read(
-                        PoolServiceGrpc.getGetPoolMethod(),
-                        GetPoolRequest.newBuilder().setPool(pool).build())
-                .getPool();
+        return fetch(cluster, pool, Consistency.CONSISTENCY_UNSPECIFIED);
+    }
+
+    public static Pool fetch(ClusterClient cluster, String pool, Consistency consistency) {
+        GetPoolRequest.Builder request =
+                GetPoolRequest.newBuilder().setPool(pool).setConsistency(consistency);
+        return cluster.read(PoolServiceGrpc.getGetPoolMethod(), request.build()).getPool();
     }
 
     public static Optional<Instance> findInstance(ClusterClient cluster, String pool, String id) {

@@ -1,5 +1,6 @@
 package dev.coordinator.common.text;
 
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +8,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32;
 
 /**
  * A revision of the folder of {@code coordctl setup} and its ancestors, the oldest first. Two copies of a folder count
@@ -57,9 +57,8 @@ public record RevisionHistory(List<RevisionEntry> entries) {
 
     /** The checksum of a text, as an installed access file has it. */
     public static String checksum(String text) {
-        CRC32 sum = new CRC32();
-        sum.update(text.getBytes(StandardCharsets.UTF_8));
-        return Long.toHexString(sum.getValue());
+        return Long.toHexString(
+                Hashing.crc32().hashString(text, StandardCharsets.UTF_8).padToLong());
     }
 
     /** One line for each revision. */

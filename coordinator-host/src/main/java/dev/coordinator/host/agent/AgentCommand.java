@@ -14,7 +14,6 @@ import dev.coordinator.host.cycle.CycleIdentity;
 import dev.coordinator.host.cycle.CycleServer;
 import dev.coordinator.host.cycle.CycleSettings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -56,6 +56,8 @@ public final class AgentCommand extends CliCommand {
 
     private static final String LOOPBACK = "127.0.0.1";
     private static final int MAX_PORT = 65_535;
+    private static final List<String> PERMISSIONS_BY_DIGIT =
+            List.of("---", "--x", "-w-", "-wx", "r--", "r-x", "rw-", "rwx");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final CountDownLatch stopRequested = new CountDownLatch(1);
@@ -188,23 +190,11 @@ public final class AgentCommand extends CliCommand {
     }
 
     private CycleIdentity sidecar(String poolName, String id) {
-        String host = hostname == null ? kernelHostName().orElse(id) : hostname;
-        try {
-            Member valid = Member.of(poolName, id).label("hostname", host);
-            return new CycleIdentity(valid.pool(), valid.instanceId(), host);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("Invalid --pool, --id or --hostname: " + e.getMessage() + ".");
-        }
-    }
-
-    /** The name that programs in the same pod see. The variable HOSTNAME may differ from it. */
-    private Optional<String> kernelHostName() {
-        try {
-            return Optional.of(Files.readString(context.root().resolve("proc/sys/kernel/hostname"))
-                    .strip());
-        } catch (IOException notLinux) {
-            return Optional.empty();
-        }
+        String host = hostname == null ? context.kernelHostName().orElse(id) : hostname;
+        Member valid = CommonOptions.requireValid(
+                "Invalid --pool, --id or --hostname",
+                () -> Member.of(poolName, id).label("hostname", host));
+        return new CycleIdentity(valid.pool(), valid.instanceId(), host);
     }
 
     private ListenAddresses listenAddresses() {
@@ -232,14 +222,9 @@ public final class AgentCommand extends CliCommand {
         if (!mode.matches("[0-7]{3}")) {
             throw new UsageException("--socket-mode must be three octal digits like 660, not '" + mode + "'.");
         }
-        StringBuilder letters = new StringBuilder();
-        for (int i = 0; i < mode.length(); i++) {
-            int bits = mode.charAt(i) - '0';
-            letters.append((bits & 4) != 0 ? 'r' : '-')
-                    .append((bits & 2) != 0 ? 'w' : '-')
-                    .append((bits & 1) != 0 ? 'x' : '-');
-        }
-        return PosixFilePermissions.fromString(letters.toString());
+        return PosixFilePermissions.fromString(mode.chars()
+                .mapToObj(digit -> PERMISSIONS_BY_DIGIT.get(digit - '0'))
+                .collect(Collectors.joining()));
     }
 
     private void report(String message) {

@@ -1,5 +1,6 @@
 package dev.coordinator.host.agent;
 
+import com.google.common.util.concurrent.ListenableFuture;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.command.connection.EventLoopTimer;
 import dev.coordinator.command.connection.FailedAttempt;
@@ -11,7 +12,6 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -125,25 +125,19 @@ final class ConnectionRace {
 
     /** Finds the reason for a failed connection: gRPC only reports it to a call, which fails at once. */
     private void findConnectError(ManagedChannel channel, Endpoint endpoint) {
-        ClientCalls.asyncUnaryCall(
+        ListenableFuture<StatusResponse> response = ClientCalls.futureUnaryCall(
                 channel.newCall(ClusterServiceGrpc.getStatusMethod(), CallOptions.DEFAULT),
-                StatusRequest.getDefaultInstance(),
-                new StreamObserver<StatusResponse>() {
-                    @Override
-                    public void onNext(StatusResponse connectedAfterAll) {}
+                StatusRequest.getDefaultInstance());
+        response.addListener(() -> giveUp(channel, describeEnd(endpoint, response)), timer.loop());
+    }
 
-                    @Override
-                    public void onError(Throwable failure) {
-                        FailedAttempt attempt = new FailedAttempt(
-                                endpoint, Status.fromThrowable(failure).asRuntimeException(), false);
-                        timer.loop().execute(() -> giveUp(channel, attempt.description()));
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        timer.loop().execute(() -> giveUp(channel, "the connection was lost"));
-                    }
-                });
+    private static String describeEnd(Endpoint endpoint, Future<?> call) {
+        if (call.state() == Future.State.SUCCESS) {
+            return "the connection was lost";
+        }
+        return new FailedAttempt(
+                        endpoint, Status.fromThrowable(call.exceptionNow()).asRuntimeException(), false)
+                .description();
     }
 
     /** Ends all attempts, and returns their channels, which are terminating. No callback follows. */

@@ -34,8 +34,6 @@ interface ProcessMonitor extends AutoCloseable {
     /** A process can't be watched. The message tells the application's developer why, and what would change that. */
     final class UnwatchableException extends Exception {
 
-        private static final long serialVersionUID = 1;
-
         private final boolean isPeerGone;
 
         UnwatchableException(String problem) {

@@ -1,6 +1,7 @@
 package dev.coordinator.host.compose;
 
 import com.google.common.collect.Streams;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.service.ErrorCauses;
 import dev.coordinator.host.service.HostCommands;
@@ -134,10 +135,7 @@ record ProjectStart(String unit, ComposeProgram compose, ComposeConfig config, H
     }
 
     private void pause() throws InterruptedIOException {
-        try {
-            commands.time().sleep(PAUSE);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (!ClusterClient.sleep(commands.time(), PAUSE)) {
             throw new InterruptedIOException("its start was interrupted");
         }
     }

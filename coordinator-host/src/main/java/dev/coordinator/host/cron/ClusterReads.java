@@ -1,15 +1,13 @@
 package dev.coordinator.host.cron;
 
+import com.google.common.collect.Maps;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.ListInstancesRequest;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The pools of a crontab and their instances, read over one connection. */
 final class ClusterReads implements EditedLines.ClusterView {
@@ -32,18 +30,9 @@ final class ClusterReads implements EditedLines.ClusterView {
 
     @Override
     public Map<String, Instance> instancesOf(String pool) {
-        try {
-            return PoolQueries.listInstances(
-                            cluster, ListInstancesRequest.newBuilder().setPool(pool), Integer.MAX_VALUE)
-                    .getInstancesList()
-                    .stream()
-                    .collect(Collectors.toMap(Instance::getInstanceId, instance -> instance));
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                return Map.of();
-            }
-            throw e;
-        }
+        List<Instance> instances = PoolQueries.unlessMissing(() -> PoolQueries.instances(cluster, pool))
+                .orElse(List.of());
+        return Maps.uniqueIndex(instances, Instance::getInstanceId);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.coordinator.host.cron;
 
+import static dev.coordinator.command.CommonOptions.requireValid;
+
 import com.google.common.base.Preconditions;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.OwnSite;
@@ -29,7 +31,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -39,7 +40,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -285,10 +285,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
             CommonOptions.requireRange(
                     "--time-limit", timeLimit, RunSettings.MIN_TIME_LIMIT, RunSettings.MAX_TIME_LIMIT);
         }
-        if (errorLines < 0 || errorLines > RunSettings.MAX_ERROR_LINES) {
-            throw new UsageException(
-                    "--error-lines must be from 0 to " + RunSettings.MAX_ERROR_LINES + ", not " + errorLines + ".");
-        }
+        CommonOptions.requireRange("--error-lines", errorLines, 0, RunSettings.MAX_ERROR_LINES);
     }
 
     private int runJobs(Dialect dialect, JobSpecs specs, RunLog log) throws InterruptedException {
@@ -422,14 +419,6 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                 dialect, new JobNaming(option, earlier, _ -> {}), records, () -> earlierPools, this::warn);
     }
 
-    private static <T> T requireValid(Path file, Supplier<T> reading) {
-        try {
-            return reading.get();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(file + ": " + e.getMessage() + ".");
-        }
-    }
-
     private String hostPool(Path crontab) {
         if (prefix != null) {
             return prefix;
@@ -454,12 +443,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         if (member.labels().size() > MAX_LABELS) {
             throw new UsageException("--label may be given at most " + MAX_LABELS + " times.");
         }
-        try {
-            String host = member.labels().getOrDefault("host", member.instanceId());
-            return member.label("host", host).spread(true); // 'coordctl drain' finds a host by its label.
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(e.getMessage() + ".");
-        }
+        String host = member.labels().getOrDefault("host", member.instanceId());
+        // 'coordctl drain' finds a host by its label.
+        return requireValid(() -> member.label("host", host).spread(true));
     }
 
     /** Returns the host with the label of its site, which the client would add later, and checks that all labels fit. */
@@ -495,11 +481,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
             }
             return context.zone();
         }
-        try {
-            return ZoneId.of(zone);
-        } catch (DateTimeException _) {
-            throw new UsageException("--time-zone '" + zone + "' is unknown. Use a name such as Europe/Berlin or UTC.");
-        }
+        return CommonOptions.timeZone(zone);
     }
 
     private void warn(String text) {

@@ -9,6 +9,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.cron.CrontabParser.Dialect;
 import dev.coordinator.host.linux.Signals;
@@ -43,7 +44,6 @@ final class CronDaemon {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration FIRST_NAME_CHECK_DELAY = Duration.ofSeconds(3);
     private static final Duration MAX_NAME_CHECK_DELAY = Duration.ofMinutes(1);
-    private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
 
     /** The kinds of problems that this loop reports in the pool of the hosts. */
     private static final List<HostProblemKind> OWN_PROBLEMS = List.of(
@@ -143,7 +143,7 @@ final class CronDaemon {
             }
             String signal = nextSignal(readsAtOnce ? POLL_INTERVAL : RELOAD_INTERVAL);
             boolean isHangup = signal.equals("HUP");
-            if (ENDING_SIGNALS.contains(signal)
+            if (Signals.ENDING.contains(signal)
                     || (isHangup && context.layout().columns().isPresent())) {
                 if (membership.isPrimary()) {
                     membership
@@ -277,7 +277,7 @@ final class CronDaemon {
                 jobs.values().stream().filter(SupervisedJob::isBusy).toList();
         if (!busy.isEmpty()) {
             log.report("Waiting up to " + DurationText.write(options.jobPatience()) + " for "
-                    + FollowedCrontab.count(busy.size()) + " to finish. Another signal stops "
+                    + Formats.count(busy.size(), "job") + " to finish. Another signal stops "
                     + (busy.size() == 1 ? "it." : "them."));
         }
         Set<SupervisedJob> continuing = new HashSet<>(jobs.values());
@@ -290,7 +290,7 @@ final class CronDaemon {
                     job.finish();
                 }
             }
-            if (ENDING_SIGNALS.contains(nextSignal(POLL_INTERVAL))) {
+            if (Signals.ENDING.contains(nextSignal(POLL_INTERVAL))) {
                 return;
             }
         }
@@ -300,7 +300,7 @@ final class CronDaemon {
     private void stopJobs() throws InterruptedException {
         jobs.values().forEach(SupervisedJob::stop);
         while (!haveEnded(jobs.values())) {
-            if (ENDING_SIGNALS.contains(nextSignal(POLL_INTERVAL))) {
+            if (Signals.ENDING.contains(nextSignal(POLL_INTERVAL))) {
                 jobs.values().forEach(SupervisedJob::stop);
             }
         }

@@ -73,11 +73,7 @@ record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
                 .with("user", job.user().orElse(""))
                 .with("command", job.command())
                 .with("input", job.input())
-                .with(
-                        "nextRuns",
-                        Values.of(nextRuns(job).stream()
-                                .map(due -> Values.of(due.toString()))
-                                .toList()))
+                .withTexts("nextRuns", nextRuns(job))
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.host.cron;
 
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.cron.JobSpecs.RunnableJobs;
 import dev.coordinator.host.run.RunLog;
@@ -111,8 +112,8 @@ final class FollowedCrontab {
         }
         if (isUsed && isNew) {
             current = Optional.of(read);
-            log.report("Read " + file + ": " + count(crontab.jobs().size()) + " in the pools " + specs.pool("*")
-                    + ", fingerprint " + crontab.fingerprint() + ".");
+            log.report("Read " + file + ": " + Formats.count(crontab.jobs().size(), "job") + " in the pools "
+                    + specs.pool("*") + ", fingerprint " + crontab.fingerprint() + ".");
             crontab.ambiguousLines().forEach(line -> log.alert(SanitizedText.of(file + ": " + line) + "."));
             crontab.warnings().forEach(warning -> log.report(SanitizedText.of(file + ": " + warning) + "."));
         }
@@ -122,7 +123,8 @@ final class FollowedCrontab {
     private String unchangedJobs() {
         return current.isEmpty()
                 ? "None of its jobs runs here, and their records stay"
-                : "Nothing has changed: the " + count(jobs().size()) + " of the last valid file will still run";
+                : "Nothing has changed: the " + Formats.count(jobs().size(), "job")
+                        + " of the last valid file will still run";
     }
 
     /** Returns whether the failure is a new one. */
@@ -141,9 +143,5 @@ final class FollowedCrontab {
                 .setKind(kind)
                 .setText(file.path().toAbsolutePath().normalize() + ": " + text)
                 .build();
-    }
-
-    static String count(int jobs) {
-        return jobs + (jobs == 1 ? " job" : " jobs");
     }
 }

@@ -4,11 +4,10 @@ import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.ListJobsRequest;
 import dev.coordinator.v1.ListJobsResponse;
-import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.HashMap;
@@ -53,15 +52,7 @@ final class RecordedJobs implements CrontabReader.Records {
 
     /** A list silently omits the pools that the caller may not read. */
     private static void requirePermission(ClusterClient cluster, String prefix) {
-        try {
-            cluster.read(
-                    PoolServiceGrpc.getGetPoolMethod(),
-                    GetPoolRequest.newBuilder().setPool(prefix + "job").build());
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
-                throw e;
-            }
-        }
+        var _ = PoolQueries.unlessMissing(() -> PoolQueries.fetch(cluster, prefix + "job"));
     }
 
     static Map<String, String> filesByPool(ClusterClient cluster, String prefix) {

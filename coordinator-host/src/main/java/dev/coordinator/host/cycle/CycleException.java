@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** Error for a program, with one of Cycle's codes. A code begins with its HTTP status: {@code 422.invalid-argument}. */
 final class CycleException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final String code;
     private final boolean isTransient;
 

@@ -6,11 +6,10 @@ import static com.google.common.collect.Comparators.min;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Consistency;
-import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.TimingSource;
 import io.grpc.StatusRuntimeException;
@@ -77,12 +76,7 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, Duration pl
 
         private static Optional<Pool> read(CommandContext context, String pool, Consistency consistency) {
             try (ClusterClient cluster = context.clusterClient()) {
-                GetPoolRequest request = GetPoolRequest.newBuilder()
-                        .setPool(pool)
-                        .setConsistency(consistency)
-                        .build();
-                return Optional.of(cluster.read(PoolServiceGrpc.getGetPoolMethod(), request)
-                        .getPool());
+                return Optional.of(PoolQueries.fetch(cluster, pool, consistency));
             } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
                 return Optional.empty();
             }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** The units and containers that lose their gate. Nothing may start them afterwards, because another host may be primary. */
 final class FreedWork {
@@ -115,8 +114,7 @@ final class FreedWork {
         List<String> warnings = new ArrayList<>(failures);
         for (String unit : units) {
             UnitProperties now = UnitProperties.of(commands, unit, "WantedBy,RequiredBy,UpheldBy");
-            List<String> starters = Stream.of("WantedBy", "RequiredBy", "UpheldBy")
-                    .flatMap(relation -> now.words(relation).stream())
+            List<String> starters = now.words("WantedBy", "RequiredBy", "UpheldBy").stream()
                     .filter(other -> !units.contains(other))
                     .toList();
             if (!starters.isEmpty()) {

@@ -1,6 +1,5 @@
 package dev.coordinator.host.install;
 
-import com.google.protobuf.util.Values;
 import dev.coordinator.client.internal.Secrets;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.command.AcceptOption;
@@ -176,7 +175,7 @@ public final class HostInstallCommand extends CliCommand {
         JsonObjectBuilder details = new JsonObjectBuilder()
                 .with("role", outcome.role())
                 .with("outcome", Secrets.hide(outcome.text()))
-                .with("warnings", Values.of(warnings.stream().map(Values::of).toList()));
+                .withTexts("warnings", warnings);
         wanted.member().ifPresent(member -> details.with("pool", member.pool()).with("instanceId", member.id()));
         execution.printResult(wanted.unit(), steps, details, outcome.isWorking() ? outcome.text() : "");
         if (!outcome.isWorking()) {

@@ -435,11 +435,8 @@ final class InstallationReader {
     }
 
     private String hostName() {
-        try {
-            return Files.readString(cluster.root().resolve("proc/sys/kernel/hostname"))
-                    .strip();
-        } catch (IOException _) {
-            throw new UsageException("The name of this host can't be read. Give each host a different --id.");
-        }
+        return cluster.kernelHostName()
+                .orElseThrow(() ->
+                        new UsageException("The name of this host can't be read. Give each host a different --id."));
     }
 }

@@ -3,8 +3,6 @@ package dev.coordinator.host.linux;
 /** Failure of a function of the C library. The message is the system's text for the error. */
 public final class ErrnoException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final int errno;
 
     ErrnoException(int errno, String text) {

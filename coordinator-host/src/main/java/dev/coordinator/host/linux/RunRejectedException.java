@@ -5,8 +5,6 @@ import dev.coordinator.command.ExitStatus;
 /** Exception when the program can't be run; the message says why and what to do. */
 public sealed class RunRejectedException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final int status;
 
     public RunRejectedException(ExitStatus status, String message) {
@@ -25,8 +23,6 @@ public sealed class RunRejectedException extends RuntimeException {
 
     /** A process of an earlier coordctl process still lives, so this host must not start the program. */
     public static final class EarlierProgramLives extends RunRejectedException {
-
-        private static final long serialVersionUID = 1;
 
         public EarlierProgramLives(String message) {
             super(ExitStatus.PRECONDITION, message);

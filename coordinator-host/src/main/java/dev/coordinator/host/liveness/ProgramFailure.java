@@ -5,8 +5,6 @@ import dev.coordinator.client.internal.FailureText;
 /** Failure of a program, such as a hang. The pool's history shows its text. */
 public final class ProgramFailure extends Exception implements FailureText.Publishable {
 
-    private static final long serialVersionUID = 1;
-
     public ProgramFailure(String reason) {
         super(reason, null, false, false);
     }

@@ -6,6 +6,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.command.AcceptOption;
 import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommonOptions;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.MemberOptions;
 import dev.coordinator.command.Risk;
@@ -462,18 +463,16 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private StopBudgets budget() {
         Duration statedTtl = memberOptions.member(pool, instance).leaseTtl();
-        try {
-            return new StopBudgets(
-                    options.stopTimeout(),
-                    () -> service.map(each -> ServiceStopTime.wanted(each.plan()))
-                            .orElse(StopTimeBudget.DEFAULT),
-                    LeaseSettings.expected(
-                            context, pool, statedTtl.isZero() ? Optional.empty() : Optional.of(statedTtl)),
-                    () -> LeaseSettings.current(context, pool),
-                    RunCommand::readInBackground);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(pool + ": " + e.getMessage() + ".");
-        }
+        return CommonOptions.requireValid(
+                pool,
+                () -> new StopBudgets(
+                        options.stopTimeout(),
+                        () -> service.map(each -> ServiceStopTime.wanted(each.plan()))
+                                .orElse(StopTimeBudget.DEFAULT),
+                        LeaseSettings.expected(
+                                context, pool, statedTtl.isZero() ? Optional.empty() : Optional.of(statedTtl)),
+                        () -> LeaseSettings.current(context, pool),
+                        RunCommand::readInBackground));
     }
 
     private static void readInBackground(Runnable reading) {

@@ -5,7 +5,6 @@ import dev.coordinator.command.TzVariable;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.job.internal.CronLine;
 import dev.coordinator.job.internal.JobDefinition;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Objects;
@@ -89,8 +88,9 @@ final class ScheduleOptions {
         }
         Duration window = Objects.requireNonNullElse(catchUp, JobDefinition.DEFAULT_CATCH_UP);
         CommonOptions.requireRange("--catch-up", window, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
-        String job = name();
-        ZoneId scheduleZone = zone(hostZone);
+        String job = CommonOptions.requireValid(
+                "--job", () -> JobDefinition.checkName(Objects.requireNonNullElse(name, "main")));
+        ZoneId scheduleZone = zone == null ? hostZone.get() : CommonOptions.timeZone(zone);
         try {
             return Optional.of(new JobDefinition(
                     job, CronLine.parse(schedule, scheduleZone), window, repeatsInterrupted, schedule.strip()));
@@ -113,21 +113,5 @@ final class ScheduleOptions {
                 ? Optional.of("CRON_TZ is not used: the schedule follows the time zone of this host. Give --time-zone "
                         + cronZone + " to change that.")
                 : Optional.empty();
-    }
-
-    private String name() {
-        try {
-            return JobDefinition.checkName(Objects.requireNonNullElse(name, "main"));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("--job: " + e.getMessage() + ".");
-        }
-    }
-
-    private ZoneId zone(Supplier<ZoneId> hostZone) {
-        try {
-            return zone == null ? hostZone.get() : ZoneId.of(zone);
-        } catch (DateTimeException _) {
-            throw new UsageException("--time-zone '" + zone + "' is unknown. Use a name such as Europe/Berlin or UTC.");
-        }
     }
 }

@@ -38,8 +38,6 @@ public interface HostCommands {
     /** Failure that a program has reported itself. Its message has only our own words, so it may leave the host. */
     final class CommandFailedException extends IOException {
 
-        private static final long serialVersionUID = 1;
-
         private static final int FIRST_STATUS_OF_SIGNAL = 129;
 
         private final int status;

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The units that are tied to a member, but are outside the group. systemd starts the dependencies of a unit before it asks
@@ -110,9 +109,7 @@ public final class TiedUnits {
 
     /** {@code enable} does nothing for a unit without the section [Install]. */
     private static Optional<String> bootCommand(String name, UnitProperties unit) {
-        if (Stream.of("RequiredBy", "WantedBy")
-                .flatMap(relation -> unit.words(relation).stream())
-                .anyMatch(other -> other.endsWith(".target"))) {
+        if (unit.words("RequiredBy", "WantedBy").stream().anyMatch(other -> other.endsWith(".target"))) {
             return Optional.empty();
         }
         String word = name.contains("\\") ? "'" + name + "'" : name;
@@ -123,8 +120,7 @@ public final class TiedUnits {
     /** Every host mounts it at its boot, with or without the service. */
     private static boolean belongsToHost(UnitProperties mount) {
         return mount.get("FragmentPath").isEmpty()
-                || Stream.of("RequiredBy", "WantedBy")
-                        .flatMap(relation -> mount.words(relation).stream())
+                || mount.words("RequiredBy", "WantedBy").stream()
                         .anyMatch(unit -> unit.matches("(local-fs|remote-fs|sysinit|basic|multi-user)\\.target"));
     }
 }

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Properties of a unit as systemd has loaded it, which may differ from its files. */
 public final class UnitProperties {
@@ -77,11 +79,11 @@ public final class UnitProperties {
         return Objects.requireNonNullElse(Longs.tryParse(get(name)), 0L);
     }
 
-    /** systemctl quotes a word that has a backslash, as in the name of a mount. */
-    public List<String> words(String name) {
+    /** The words of all these properties. systemctl quotes a word that has a backslash, as in the name of a mount. */
+    public List<String> words(String... names) {
         return Splitter.on(' ')
                 .omitEmptyStrings()
-                .splitToStream(get(name))
+                .splitToStream(Stream.of(names).map(this::get).collect(Collectors.joining(" ")))
                 .map(word -> word.matches("\".*\"")
                         ? word.substring(1, word.length() - 1).replace("\\\\", "\\")
                         : word)

@@ -5,8 +5,6 @@ import java.io.IOException;
 /** Refusal of a service that could run without the lease, or could not run at all. The message has the reason and the remedy. */
 public final class UnsafeServiceException extends IOException {
 
-    private static final long serialVersionUID = 1;
-
     /** Both are sentences without their full stop. */
     public UnsafeServiceException(String reason, String remedy) {
         super(reason + ". " + remedy);

@@ -1,6 +1,7 @@
 package dev.coordinator.host.state;
 
 import com.google.common.base.Strings;
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -8,7 +9,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /**
  * Content of the file {@code .state} in a {@link StateDirectory}.
@@ -68,8 +68,7 @@ record IncarnationRecord(String pool, String instance, List<Long> incarnations, 
     }
 
     private static String checksum(String body) {
-        CRC32 sum = new CRC32();
-        sum.update(body.getBytes(StandardCharsets.UTF_8));
-        return Long.toHexString(sum.getValue());
+        return Long.toHexString(
+                Hashing.crc32().hashString(body, StandardCharsets.UTF_8).padToLong());
     }
 }

@@ -4,6 +4,7 @@ import dev.coordinator.client.Incarnation;
 import dev.coordinator.client.internal.KernelFiles;
 import dev.coordinator.client.internal.StateProof;
 import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.PrivateFiles;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.host.linux.RunRejectedException;
 import dev.coordinator.host.linux.SystemTool;
@@ -19,7 +20,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +105,7 @@ public final class StateDirectory implements AutoCloseable {
         Path directory = root.resolve(fileName(pool) + ".d");
         Path state = directory.resolve(fileName(instance) + ".state");
         try {
-            createPrivately(directory);
+            PrivateFiles.createFolder(directory);
             FileChannel channel = lock(directory.resolve(fileName(instance) + ".lock"), pool, instance);
             try {
                 StateDirectory opened = new StateDirectory(pool, instance, state, channel, kernel, reporter);
@@ -128,7 +128,7 @@ public final class StateDirectory implements AutoCloseable {
         Path program = programLock(root, pool, instance);
         Path lock = program.resolveSibling(fileName(instance) + ".lock");
         Path directory = root.resolve(fileName(pool) + ".d");
-        createPrivately(directory);
+        PrivateFiles.createFolder(directory);
         for (Path file : List.of(lock, program)) {
             if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
                     && !(Files.isRegularFile(file) && Files.isReadable(file) && Files.isWritable(file))) {
@@ -280,11 +280,11 @@ public final class StateDirectory implements AutoCloseable {
 
     /** Creates the directory again if it was removed. In /tmp, another user may have taken its name since. */
     public void restoreDirectory() throws IOException {
-        createPrivately(root());
+        PrivateFiles.createFolder(root());
         if (!trustedOwners.contains(owner(root()))) {
             throw new IOException(root() + " was replaced by another user");
         }
-        createPrivately(directory());
+        PrivateFiles.createFolder(directory());
     }
 
     /** Removes the files of an instance that will not run again. */
@@ -323,13 +323,6 @@ public final class StateDirectory implements AutoCloseable {
 
     private String currentLockId() throws IOException {
         return bootId.orElse("unproven") + " " + StateProof.fileId(sibling(".lock"));
-    }
-
-    private static void createPrivately(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        }
     }
 
     public static Path programLock(Path root, String pool, String instance) {

@@ -47,8 +47,6 @@ public final class CronLine {
     /** Exception for a line that cron accepts, but that has no due times. */
     public static final class NeverDueException extends IllegalArgumentException {
 
-        private static final long serialVersionUID = 1;
-
         NeverDueException(String message) {
             super(message);
         }

@@ -1,5 +1,6 @@
 package dev.coordinator.client.internal.job;
 
+import com.google.common.base.Strings;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
@@ -104,8 +105,7 @@ final class SharedRecords {
     }
 
     private static String digits(long number, int length) {
-        String digits = Long.toString(number, RADIX);
-        return "0".repeat(Math.max(0, length - digits.length())) + digits;
+        return Strings.padStart(Long.toString(number, RADIX), length, '0');
     }
 
     /** Returns the membership as the {@link JobRunner} of this job sees it: with a checkpoint for its record. */
