@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  * <p>It never gives up, and the remaining lease decides when it switches. That is why coordctl's requests, which have a
  * time limit, don't use it.
  */
-final class ConnectionManager implements ConnectionListener {
+final class ConnectionManager {
 
     private static final Duration FIRST_STREAM_RETRY = Duration.ofSeconds(5);
     private static final Duration MAX_STREAM_RETRY = Duration.ofMinutes(5);
@@ -199,8 +199,8 @@ final class ConnectionManager implements ConnectionListener {
         current = Optional.empty();
     }
 
-    @Override
-    public void responseReceived(CheckInConnection connection) {
+    /** A response arrived, so the connection works. */
+    void responseReceived(CheckInConnection connection) {
         outages.responseReceived();
         if (isCurrent(connection)) {
             currentHasResponded = true;
@@ -212,8 +212,8 @@ final class ConnectionManager implements ConnectionListener {
         }
     }
 
-    @Override
-    public void connectionFailed(CheckInConnection connection, FailureKind failureKind, String reason) {
+    /** The connection can't be used any more. */
+    void connectionFailed(CheckInConnection connection, FailureKind failureKind, String reason) {
         if (!isCurrent(connection)) {
             return;
         }
@@ -232,16 +232,15 @@ final class ConnectionManager implements ConnectionListener {
     }
 
     /** Logs a TLS failure. Only an operator can fix it, so each kind is logged once until a response arrives. */
-    @Override
-    public void tlsFailed(String reason) {
+    void tlsFailed(String reason) {
         String problem = endpoint() + ": " + reason;
         if (loggedTlsErrors.add(problem)) {
             LOG.log(Level.WARNING, "no connection to coordinator={0}", problem);
         }
     }
 
-    @Override
-    public void nudgeReceived(String pool, String instanceId) {
+    /** The node requests an instance to check in now. */
+    void nudgeReceived(String pool, String instanceId) {
         listener.nudgeReceived(pool, instanceId);
     }
 

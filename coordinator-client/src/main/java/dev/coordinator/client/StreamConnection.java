@@ -30,17 +30,17 @@ final class StreamConnection implements CheckInConnection {
 
     private final ManagedChannel channel;
     private final EventLoop eventLoop;
-    private final ConnectionListener listener;
+    private final ConnectionManager manager;
     private final StreamObserver<SessionRequest> requests;
     private final SequencedMap<Long, AwaitedResponse> awaited = new LinkedHashMap<>();
     private long lastId;
     private boolean hasResponded;
     private boolean closed;
 
-    StreamConnection(ManagedChannel channel, EventLoop eventLoop, ConnectionListener listener) {
+    StreamConnection(ManagedChannel channel, EventLoop eventLoop, ConnectionManager manager) {
         this.channel = channel;
         this.eventLoop = eventLoop;
-        this.listener = listener;
+        this.manager = manager;
         this.requests = LeaseServiceGrpc.newStub(channel).session(new SessionObserver());
     }
 
@@ -72,7 +72,7 @@ final class StreamConnection implements CheckInConnection {
             return;
         }
         if (response.hasNudge()) {
-            listener.nudgeReceived(
+            manager.nudgeReceived(
                     response.getNudge().getPool(), response.getNudge().getInstanceId());
             return;
         }
@@ -81,7 +81,7 @@ final class StreamConnection implements CheckInConnection {
             return;
         }
         hasResponded = true;
-        listener.responseReceived(this);
+        manager.responseReceived(this);
         switch (response.getMessageCase()) {
             case CHECK_IN -> sent.responseHandler.onCheckIn(sent.seq, response.getCheckIn());
             case LEAVE -> sent.responseHandler.onLeft(sent.seq);
@@ -97,7 +97,7 @@ final class StreamConnection implements CheckInConnection {
         }
         Map<Long, AwaitedResponse> unanswered = Map.copyOf(awaited);
         close();
-        listener.connectionFailed(this, failureKind, reason);
+        manager.connectionFailed(this, failureKind, reason);
         unanswered.values().forEach(sent -> sent.fail(reason));
     }
 
@@ -149,7 +149,7 @@ final class StreamConnection implements CheckInConnection {
             String reason = RequestFailure.describe(error);
             eventLoop.execute(() -> {
                 if (!closed) {
-                    problem.ifPresent(listener::tlsFailed);
+                    problem.ifPresent(manager::tlsFailed);
                 }
                 fail(failureKind(error), reason);
             });

@@ -22,13 +22,13 @@ final class UnaryConnection implements CheckInConnection {
     private final ManagedChannel channel;
     private final LeaseServiceGrpc.LeaseServiceStub stub;
     private final EventLoop eventLoop;
-    private final ConnectionListener listener;
+    private final ConnectionManager manager;
 
-    UnaryConnection(ManagedChannel channel, EventLoop eventLoop, ConnectionListener listener) {
+    UnaryConnection(ManagedChannel channel, EventLoop eventLoop, ConnectionManager manager) {
         this.channel = channel;
         this.stub = LeaseServiceGrpc.newStub(channel);
         this.eventLoop = eventLoop;
-        this.listener = listener;
+        this.manager = manager;
     }
 
     @Override
@@ -40,12 +40,11 @@ final class UnaryConnection implements CheckInConnection {
             case MembershipRequest.CheckInMessage checkIn ->
                 call.checkIn(
                         RequestProtoMapper.checkIn(instanceIncarnation, checkIn),
-                        new UnaryObserver<>(
-                                response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
+                        observer(response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
             case MembershipRequest.LeaveMessage leave ->
                 call.leave(
                         RequestProtoMapper.leave(instanceIncarnation, leave),
-                        new UnaryObserver<>(_ -> responseHandler.onLeft(seq), seq, responseHandler));
+                        observer(_ -> responseHandler.onLeft(seq), seq, responseHandler));
         }
     }
 
@@ -54,43 +53,35 @@ final class UnaryConnection implements CheckInConnection {
         channel.shutdownNow();
     }
 
-    private final class UnaryObserver<T> implements StreamObserver<T> {
+    private <T> StreamObserver<T> observer(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T response) {
+                eventLoop.execute(() -> {
+                    manager.responseReceived(UnaryConnection.this);
+                    handler.accept(response);
+                });
+            }
 
-        private final Consumer<T> handler;
-        private final long seq;
-        private final ResponseHandler responseHandler;
+            @Override
+            public void onError(Throwable error) {
+                Optional<String> problem = TlsErrorMessages.of(error);
+                RequestFailure classified = RequestFailure.of(error);
+                RequestFailure requestFailure = problem.isPresent() || classified instanceof RequestFailure.Unreachable
+                        ? new RequestFailure.Unreachable(RequestFailure.describe(error))
+                        : classified;
+                eventLoop.execute(() -> {
+                    problem.ifPresent(manager::tlsFailed);
+                    if (requestFailure instanceof RequestFailure.Unreachable) {
+                        manager.connectionFailed(
+                                UnaryConnection.this, FailureKind.UNREACHABLE, requestFailure.message());
+                    }
+                    responseHandler.onFailure(seq, requestFailure);
+                });
+            }
 
-        UnaryObserver(Consumer<T> handler, long seq, ResponseHandler responseHandler) {
-            this.handler = handler;
-            this.seq = seq;
-            this.responseHandler = responseHandler;
-        }
-
-        @Override
-        public void onNext(T response) {
-            eventLoop.execute(() -> {
-                listener.responseReceived(UnaryConnection.this);
-                handler.accept(response);
-            });
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            Optional<String> problem = TlsErrorMessages.of(error);
-            RequestFailure classified = RequestFailure.of(error);
-            RequestFailure requestFailure = problem.isPresent() || classified instanceof RequestFailure.Unreachable
-                    ? new RequestFailure.Unreachable(RequestFailure.describe(error))
-                    : classified;
-            eventLoop.execute(() -> {
-                problem.ifPresent(listener::tlsFailed);
-                if (requestFailure instanceof RequestFailure.Unreachable) {
-                    listener.connectionFailed(UnaryConnection.this, FailureKind.UNREACHABLE, requestFailure.message());
-                }
-                responseHandler.onFailure(seq, requestFailure);
-            });
-        }
-
-        @Override
-        public void onCompleted() {}
+            @Override
+            public void onCompleted() {}
+        };
     }
 }

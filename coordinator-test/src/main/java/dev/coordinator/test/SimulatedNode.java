@@ -78,13 +78,6 @@ final class SimulatedNode {
      */
     private record InstanceConnection(SimulatedProcess process, long incarnation, Optional<Responses> stream) {}
 
-    /** Receiver of the requests of a call. */
-    @FunctionalInterface
-    interface Requests {
-
-        void received(byte[] request);
-    }
-
     /** Cluster time stands still while the cluster has no leader. */
     void stop() {
         if (!stopped) {
@@ -160,8 +153,8 @@ final class SimulatedNode {
         return result;
     }
 
-    /** Opens a call, whose requests may arrive later. */
-    Requests open(String method, SimulatedProcess process, Responses responses) {
+    /** Opens a call, and returns the receiver of its requests, which may arrive later. */
+    Consumer<byte[]> open(String method, SimulatedProcess process, Responses responses) {
         return request -> {
             if (!stopped) {
                 try {

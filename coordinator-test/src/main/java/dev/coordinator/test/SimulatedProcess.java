@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /** Process of the application with its client: its event loop, clock, threads and connection. */
 final class SimulatedProcess implements EventLoop, Network {
@@ -223,11 +224,11 @@ final class SimulatedProcess implements EventLoop, Network {
     @Override
     public Call open(String method, Responses responses) {
         SimulatedConnection connection = new SimulatedConnection(responses);
-        SimulatedNode.Requests requests = node.open(method, this, connection);
+        Consumer<byte[]> requests = node.open(method, this, connection);
         return new Call() {
             @Override
             public void send(byte[] request) {
-                transmit(() -> requests.received(request));
+                transmit(() -> requests.accept(request));
             }
 
             @Override

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.completion;
 
+import dev.coordinator.cli.completion.CompleteCommand.ClusterNames;
 import dev.coordinator.command.text.TextWidth;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,21 +70,20 @@ final class CommandLineCompletion {
     }
 
     /** Lists the candidates in display order; empty for free text such as a file name. */
-    List<CompletionCandidate> candidates(NameSource nameSource) {
+    List<CompletionCandidate> candidates(ClusterNames names) {
         if (optionsEnded) {
             return List.of();
         }
         int equals = last.indexOf('=');
         if (awaitedOption.isPresent()) {
-            return values(awaitedOption.get(), "", last, nameSource);
+            return values(awaitedOption.get(), "", last, names);
         }
         if (last.startsWith("--") && equals > 0) {
             return option(last.substring(0, equals))
-                    .map(option ->
-                            values(option, last.substring(0, equals + 1), last.substring(equals + 1), nameSource))
+                    .map(option -> values(option, last.substring(0, equals + 1), last.substring(equals + 1), names))
                     .orElse(List.of());
         }
-        return last.startsWith("-") ? options() : words(nameSource);
+        return last.startsWith("-") ? options() : words(names);
     }
 
     private List<CompletionCandidate> options() {
@@ -96,13 +96,13 @@ final class CommandLineCompletion {
                 .toList();
     }
 
-    private List<CompletionCandidate> words(NameSource nameSource) {
+    private List<CompletionCandidate> words(ClusterNames names) {
         List<CompletionCandidate> words = new ArrayList<>(arguments.isEmpty() ? commands(command) : List.of());
         int index = arguments.size();
         command.getCommandSpec().positionalParameters().stream()
                 .filter(argument -> argument.index().contains(index))
                 .findFirst()
-                .ifPresent(argument -> words.addAll(values(argument, "", last, nameSource)));
+                .ifPresent(argument -> words.addAll(values(argument, "", last, names)));
         return words;
     }
 
@@ -117,20 +117,20 @@ final class CommandLineCompletion {
                 .toList();
     }
 
-    private List<CompletionCandidate> values(ArgSpec argument, String before, String start, NameSource nameSource) {
-        return possibleValues(argument, start, nameSource)
+    private List<CompletionCandidate> values(ArgSpec argument, String before, String start, ClusterNames names) {
+        return possibleValues(argument, start, names)
                 .filter(value -> value.startsWith(start))
                 .map(value -> CompletionCandidate.of(before + value))
                 .toList();
     }
 
-    private Stream<String> possibleValues(ArgSpec argument, String start, NameSource nameSource) {
+    private Stream<String> possibleValues(ArgSpec argument, String start, ClusterNames names) {
         if (argument.completionCandidates() != null) {
             return StreamSupport.stream(argument.completionCandidates().spliterator(), false);
         }
         return switch (argument.paramLabel()) {
-            case "POOL" -> nameSource.pools(start).stream();
-            case "INSTANCE" -> pool().map(nameSource::instances).orElse(List.of()).stream();
+            case "POOL" -> names.pools(start).stream();
+            case "INSTANCE" -> pool().map(names::instances).orElse(List.of()).stream();
             case "COMMAND" -> command.getCommandName().equals("help") ? helpTopics() : Stream.of();
             case "FORMAT" -> Stream.of("table", "wide", "json");
             default -> Stream.of();
@@ -181,15 +181,5 @@ final class CommandLineCompletion {
         String line() {
             return about.isEmpty() ? word : word + "\t" + about;
         }
-    }
-
-    /** Source for the names of pools and instances. */
-    interface NameSource {
-
-        /** Some of the pools with this prefix, in order; empty if the cluster does not respond quickly. */
-        List<String> pools(String prefix);
-
-        /** Some of the pool's instances; empty if the cluster does not respond quickly. */
-        List<String> instances(String pool);
     }
 }

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.completion;
 
-import dev.coordinator.cli.completion.CommandLineCompletion.NameSource;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
@@ -53,10 +52,10 @@ public final class CompleteCommand extends CliCommand {
         return ExitStatus.OK.code();
     }
 
-    private record ClusterNames(CommandContext context) implements NameSource {
+    /** Some of the names of pools and instances; none if the cluster does not respond quickly. */
+    record ClusterNames(CommandContext context) {
 
-        @Override
-        public List<String> pools(String prefix) {
+        List<String> pools(String prefix) {
             ListPoolsRequest request = ListPoolsRequest.newBuilder()
                     .setPrefix(prefix)
                     .setPageSize(MAX_NAMES)
@@ -68,8 +67,7 @@ public final class CompleteCommand extends CliCommand {
                     .toList();
         }
 
-        @Override
-        public List<String> instances(String pool) {
+        List<String> instances(String pool) {
             ListInstancesRequest request = ListInstancesRequest.newBuilder()
                     .setPool(pool)
                     .setPageSize(MAX_NAMES)

@@ -9,7 +9,6 @@ import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.gateway.http.LocalRoute;
 import dev.coordinator.gateway.http.LongPolls;
 import dev.coordinator.host.agent.AgentListeners.ListenAddresses;
-import dev.coordinator.host.agent.SharedSession.SessionEventListener;
 import dev.coordinator.host.cycle.NodeCalls;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Nudge;
@@ -57,7 +56,8 @@ final class Agent implements AutoCloseable {
                 time, upstreamConnection, site, upstream.timeout().plus(GRACE));
         sessions = new LocalSessions(loop);
         LongPolls longPolls = new PoolWatches(timer, upstreamConnection).longPolls();
-        session = new SharedSession(timer, upstreamConnection, sessionListener(sessions, longPolls));
+        session = new SharedSession(
+                timer, upstreamConnection, nudge -> passOn(nudge, longPolls), sessions::onSessionEnded);
         AgentLeaseService lease = new AgentLeaseService(loop, session, new RenewalCompressor(session), sessions);
         processWatches = new ProcessWatches(monitor, timer, upstreamConnection, reporter);
         listeners = AgentListeners.open(
@@ -108,21 +108,11 @@ final class Agent implements AutoCloseable {
     }
 
     /** A nudge reaches the agent sooner than the watch of its pool, so it also ends the long poll of a successor. */
-    private static SessionEventListener sessionListener(LocalSessions sessions, LongPolls longPolls) {
-        return new SessionEventListener() {
-            @Override
-            public void onNudge(Nudge nudge) {
-                sessions.onNudge(nudge);
-                if (nudge.getReason() == NudgeReason.NUDGE_REASON_DESIGNATED) {
-                    longPolls.designated(nudge.getPool(), nudge.getInstanceId(), Long.MAX_VALUE);
-                }
-            }
-
-            @Override
-            public void onSessionEnded() {
-                sessions.onSessionEnded();
-            }
-        };
+    private void passOn(Nudge nudge, LongPolls longPolls) {
+        sessions.onNudge(nudge);
+        if (nudge.getReason() == NudgeReason.NUDGE_REASON_DESIGNATED) {
+            longPolls.designated(nudge.getPool(), nudge.getInstanceId(), Long.MAX_VALUE);
+        }
     }
 
     /** Health routes, the same as those of a node: /livez for restarts, /readyz for load balancing. */

@@ -22,7 +22,7 @@ import java.util.Set;
  * Check-in streams from programs of this host to the agent. They end when the shared stream ends, so that their
  * instances check in at the next node, which then knows where to send nudges. Confined to the agent's event loop.
  */
-final class LocalSessions implements SharedSession.SessionEventListener {
+final class LocalSessions {
 
     /** Maximum number of requests of one stream that wait for a response. */
     private static final int MAX_IN_FLIGHT = 256;
@@ -42,15 +42,13 @@ final class LocalSessions implements SharedSession.SessionEventListener {
         return new LocalSession(caller, shared, compressor);
     }
 
-    @Override
-    public void onNudge(Nudge nudge) {
+    void onNudge(Nudge nudge) {
         sessionByInstance
                 .get(new InstanceRef(nudge.getPool(), nudge.getInstanceId()))
                 .forEach(session -> session.nudge(nudge));
     }
 
-    @Override
-    public void onSessionEnded() {
+    void onSessionEnded() {
         List.copyOf(open).forEach(LocalSession::moveToOtherNode);
     }
 

@@ -33,29 +33,23 @@ final class SharedSession {
     /** How often a silent node is looked for in the time that the agent waits for it. */
     private static final int TICKS_PER_WAIT = 3;
 
-    /** Listener for events that concern the streams of local clients. */
-    interface SessionEventListener {
-
-        void onNudge(Nudge nudge);
-
-        /** The stream has ended: the node no longer knows which connection serves which instance. */
-        void onSessionEnded();
-    }
-
     private final UpstreamConnection upstream;
     private final EventLoopTimer timer;
     private final EventLoop loop;
-    private final SessionEventListener listener;
+    private final Consumer<Nudge> onNudge;
+    private final Runnable onEnded;
     private final Deque<PendingRequest> unsent = new ArrayDeque<>();
     private Optional<NodeStream> stream = Optional.empty();
     private int unanswered;
     private long lastId;
 
-    SharedSession(EventLoopTimer timer, UpstreamConnection upstream, SessionEventListener listener) {
+    /** @param onEnded runs when the stream has ended: the node no longer knows which connection serves which instance */
+    SharedSession(EventLoopTimer timer, UpstreamConnection upstream, Consumer<Nudge> onNudge, Runnable onEnded) {
         this.upstream = upstream;
         this.timer = timer;
         this.loop = timer.loop();
-        this.listener = listener;
+        this.onNudge = onNudge;
+        this.onEnded = onEnded;
         scheduleTick();
     }
 
@@ -147,7 +141,7 @@ final class SharedSession {
                 stream = Optional.empty();
                 requests.onCompleted();
                 upstream.disconnect(channel);
-                listener.onSessionEnded();
+                onEnded.run();
             }
         }
 
@@ -158,7 +152,7 @@ final class SharedSession {
 
         private void handle(SessionResponse response) {
             if (response.hasNudge()) {
-                listener.onNudge(response.getNudge());
+                onNudge.accept(response.getNudge());
                 return;
             }
             PendingRequest pending = sent.remove(response.getId());
@@ -196,7 +190,7 @@ final class SharedSession {
                 if (!isAgentNotPermitted(why)) {
                     upstream.disconnect(channel);
                 }
-                listener.onSessionEnded();
+                onEnded.run();
             }
             unanswered -= sent.size();
             List<PendingRequest> lost = List.copyOf(sent.values());

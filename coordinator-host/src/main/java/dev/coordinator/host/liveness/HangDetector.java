@@ -58,22 +58,4 @@ public interface HangDetector {
             }
         };
     }
-
-    /** Wait that returns the reason of a hang. */
-    @FunctionalInterface
-    interface HangWait {
-        String await() throws InterruptedException;
-    }
-
-    /** Waits on a thread of its own, which closing the registration interrupts. */
-    static Registration awaitOnThread(String name, HangWait wait, Consumer<String> onHang) {
-        Thread thread = Thread.ofPlatform().daemon().name(name).start(() -> {
-            try {
-                onHang.accept(wait.await());
-            } catch (InterruptedException closed) {
-                Thread.currentThread().interrupt();
-            }
-        });
-        return thread::interrupt;
-    }
 }

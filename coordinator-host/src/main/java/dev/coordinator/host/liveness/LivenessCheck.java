@@ -56,16 +56,22 @@ final class LivenessCheck implements HangDetector, StartNeed {
     @Override
     public Registration watch(Epoch epoch, Runnable onPass, Consumer<String> onHang) {
         long startNanos = time.nanoTime();
-        return HangDetector.awaitOnThread(
-                "coordctl-liveness",
-                () -> {
-                    try {
-                        return new ProbeSeries(probes.apply(epoch), onPass).awaitHang(startNanos);
-                    } finally {
-                        defect = Optional.empty(); // A standby could not notice the repair.
-                    }
-                },
-                onHang);
+        Thread thread = Thread.ofPlatform().daemon().name("coordctl-liveness").start(() -> {
+            try {
+                onHang.accept(awaitHang(epoch, onPass, startNanos));
+            } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        return thread::interrupt;
+    }
+
+    private String awaitHang(Epoch epoch, Runnable onPass, long startNanos) throws InterruptedException {
+        try {
+            return new ProbeSeries(probes.apply(epoch), onPass).awaitHang(startNanos);
+        } finally {
+            defect = Optional.empty(); // A standby could not notice the repair.
+        }
     }
 
     @Override

@@ -12,7 +12,6 @@ import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.host.guard.DisguisedWork;
 import dev.coordinator.host.guard.GuardedProcess;
 import dev.coordinator.host.guard.ProcessSpec;
-import dev.coordinator.host.guard.SignalScope;
 import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.host.guard.SurvivorReport;
 import dev.coordinator.host.guard.UptimeClock;
@@ -28,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** One epoch as primary. All methods run on the supervising thread, which holds the monitor of the {@link Supervisor}. */
-final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.LeaseTerm {
+final class PrimaryTerm {
 
     private static final Duration POLL_INTERVAL = TermProcesses.POLL_INTERVAL;
 
@@ -103,15 +102,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         this.stopTimes = stopTimes;
         this.notices = new TermNotices(membership, epoch, alerts);
         this.jobWait = new RunningJobWait(membership, epoch, runConfig::runningJob, reporter);
-        this.processes = new TermProcesses(
-                this,
-                runConfig.guard().get(),
-                runConfig.programLock(),
-                files,
-                new SurvivorReport(membership, alerts),
-                daemons,
-                uptimeClock,
-                time);
+        this.processes =
+                new TermProcesses(this, supervisor, context, files, new SurvivorReport(membership, alerts), daemons);
         this.membership = membership;
         this.epoch = epoch;
         this.files = files;
@@ -156,7 +148,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         }
         hasBegun = true;
         while (!runConfig.work().beginTerm()) {
-            pause(POLL_INTERVAL);
+            supervisor.pause(POLL_INTERVAL);
         }
         reporter.accept("Primary, epoch " + epoch + ".");
         notices.forgetEarlierTerms();
@@ -264,8 +256,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         return status != 0 && status != Signals.status("TERM") && status != Signals.status("INT");
     }
 
-    @Override
-    public void handOverIfInDoubt() {
+    /** Ends the term if this host has a doubt and a standby has none. Call it after a run has failed. */
+    void handOverIfInDoubt() {
         Optional<String> doubt = runConfig.readiness().doubt();
         if (doubt.isPresent()
                 && stopReason.isEmpty()
@@ -285,30 +277,33 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         }
     }
 
-    @Override
-    public boolean continues() {
+    /** Whether this instance may still start runs. */
+    boolean continues() {
         signals.dropThoseForProgram();
         return !mustStop(currentDeadlines());
     }
 
-    @Override
-    public boolean awaitsEndOfRuns() {
+    /** Whether the lease moves as soon as no run is in progress or in the background. */
+    boolean awaitsEndOfRuns() {
         return jobWait.isWaiting();
     }
 
-    @Override
-    public boolean isLast() {
+    /** Whether a signal is ending coordctl. */
+    boolean isLast() {
         return signals.isEnding();
     }
 
-    @Override
-    public void rest(Duration longest) {
+    /** Pauses; an event ends the pause early. */
+    void rest(Duration longest) {
         processes.pause(longest);
     }
 
-    @Override
-    public Optional<ScheduledProgram.Exit> runCommand(
-            ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
+    /**
+     * Runs the command under a guard until it exits. Returns empty if it was not started.
+     *
+     * @param onBackgroundEnd if work continues: receives, during a later call, whether that was cut off
+     */
+    Optional<ScheduledProgram.Exit> runCommand(ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
         Optional<GuardedProcess> process = keepTrying(
                 () -> processes.runCommand(disguisedWork.inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
         process.ifPresent(this::noteStart);
@@ -319,8 +314,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                 ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
     }
 
-    @Override
-    public Optional<String> startFailure() {
+    /** Why this host has failed to start the latest command; empty if it has not. */
+    Optional<String> startFailure() {
         return runConfig.readiness().failure();
     }
 
@@ -357,13 +352,13 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         return ended.wasBackgroundCutOff() ? ScheduledProgram.Leftovers.CUT_OFF : ScheduledProgram.Leftovers.NONE;
     }
 
-    @Override
-    public void awaitEndOfBackground() {
+    /** Waits until the runs in the background have stopped. Call it when this instance no longer continues. */
+    void awaitEndOfBackground() {
         processes.awaitEndOfBackground();
     }
 
-    @Override
-    public boolean await(BooleanSupplier isDone) {
+    /** Waits for something that ends with the lease at the latest. Returns false if coordctl ends first. */
+    boolean await(BooleanSupplier isDone) {
         long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
         while (!isDone.getAsBoolean()) {
             if (signals.isEnding() && (signals.killsNow() || time.nanoTime() - end >= 0)) {
@@ -405,8 +400,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         return Optional.empty();
     }
 
-    @Override
-    public void stopFor(StopReason reason) {
+    /** Lets all processes stop, for this reason unless there is one already. */
+    void stopFor(StopReason reason) {
         stopReason = stopReason.or(() -> Optional.of(reason));
     }
 
@@ -414,53 +409,23 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         return stopReason.equals(Optional.of(StopReason.UNGUARDED));
     }
 
-    @Override
-    public Duration stopTime() {
+    /** Time from TERM to KILL if coordctl dies. */
+    Duration stopTime() {
         return stopTimes.afterFailure();
     }
 
-    @Override
-    public long wantedKill(long now) {
+    /** When a stop that begins now ends with KILL, if the lease lasts that long. */
+    long wantedKill(long now) {
         return stopTimes.wantedKill(now, isInPlannedStop());
     }
 
-    @Override
-    public void noteKill(String text) {
+    /** Reports what was killed, and why. */
+    void noteKill(String text) {
         notices.killed(text, stopReason.isPresent());
     }
 
-    @Override
-    public boolean killsNow() {
-        return signals.killsNow();
-    }
-
-    @Override
-    public Optional<String> endingSignal() {
-        return signals.usualEnding();
-    }
-
-    @Override
-    public Optional<String> nextSignal() {
-        return signals.nextForProgram();
-    }
-
-    @Override
-    public SignalScope signalScope() {
-        return runConfig.surroundings().signalScope();
-    }
-
-    @Override
-    public void pause(Duration longest) {
-        supervisor.pause(longest);
-    }
-
-    @Override
-    public Optional<Duration> idleTime() {
-        return supervisor.idleTime();
-    }
-
-    @Override
-    public void wake() {
+    /** Ends the current pause. Any thread may call it. */
+    void wake() {
         runConfig.work().wake();
         supervisor.wake();
     }
@@ -473,13 +438,13 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         return stopReason.isPresent();
     }
 
-    @Override
-    public StopDeadlines currentDeadlines() {
+    /** Deadlines by the current lease; without a lease, now. */
+    StopDeadlines currentDeadlines() {
         return stopTimes.ofLease(uptimeClock.hundredths());
     }
 
-    @Override
-    public boolean mustStop(StopDeadlines deadlines) {
+    /** Whether all processes must stop. It stays true. */
+    boolean mustStop(StopDeadlines deadlines) {
         stopReason = stopReason.or(() -> supervisor.reasonToStop(membership, epoch, jobWait));
         if (stopReason.isEmpty() && deadlines.isTimeToStop(uptimeClock.hundredths())) {
             stopFor(StopReason.LEASE_ENDING);
@@ -513,7 +478,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private void awaitOnStandbyHook(GuardedProcess process) throws IOException {
         long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
         while (process.isAlive() && time.nanoTime() - end < 0) {
-            pause(POLL_INTERVAL);
+            supervisor.pause(POLL_INTERVAL);
         }
         process.requireWorkingGuard();
         if (process.isAlive()) {

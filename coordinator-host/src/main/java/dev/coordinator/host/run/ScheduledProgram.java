@@ -22,7 +22,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -45,45 +44,6 @@ final class ScheduledProgram {
     static final int MAX_BACKGROUND_RUNS = 100;
 
     private static final Duration SECOND = Duration.ofSeconds(1);
-
-    /** What the supervisor does for the schedule during one epoch as primary. */
-    interface Supervision {
-
-        /** Whether this instance may still start runs. */
-        boolean continues();
-
-        /** Whether the lease moves as soon as no run is in progress or in the background. */
-        boolean awaitsEndOfRuns();
-
-        /** Whether a signal is ending coordctl. */
-        boolean isLast();
-
-        /** Pauses; an event ends the pause early. */
-        void rest(Duration longest);
-
-        /**
-         * Runs the command under a guard until it exits. Returns empty if it was not started.
-         *
-         * @param onBackgroundEnd if work continues: receives, during a later call, whether that was cut off
-         */
-        Optional<Exit> runCommand(ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd);
-
-        /** Why this host has failed to start the latest command; empty if it has not. */
-        Optional<String> startFailure();
-
-        /** Ends the term if this host has a doubt and a standby has none. Call it after a run has failed. */
-        void handOverIfInDoubt();
-
-        /** Waits until the runs in the background have stopped. Call it when this instance no longer continues. */
-        void awaitEndOfBackground();
-
-        /** Waits for something that ends with the lease at the latest. Returns false if coordctl ends first. */
-        boolean await(BooleanSupplier isDone);
-
-        default boolean awaitWrite(Future<?> write) {
-            return await(write::isDone);
-        }
-    }
 
     /** @param wasCutOff whether the command was asked to stop. Its work is then incomplete, whatever its status is */
     record Exit(int status, boolean wasCutOff, Leftovers leftovers) {}
@@ -180,7 +140,7 @@ final class ScheduledProgram {
      * Runs the program at its due times, until the term ends or the job {@linkplain #isResting rests}. Returns the exit status
      * if a signal has ended coordctl during a run.
      */
-    OptionalInt serve(Membership membership, Epoch epoch, Supervision term) {
+    OptionalInt serve(Membership membership, Epoch epoch, PrimaryTerm term) {
         rest = Optional.empty();
         OptionalInt status = followSchedule(membership, epoch, term);
         if (isResting()) {
@@ -214,7 +174,7 @@ final class ScheduledProgram {
         return SECOND.minusMillis(time.millis() % 1_000);
     }
 
-    private OptionalInt followSchedule(Membership membership, Epoch epoch, Supervision term) {
+    private OptionalInt followSchedule(Membership membership, Epoch epoch, PrimaryTerm term) {
         while (term.continues()) {
             Optional<JobVersion> version = wanted;
             if (background.size() > MAX_BACKGROUND_RUNS || (version.isEmpty() && !background.isEmpty())) {
@@ -250,14 +210,14 @@ final class ScheduledProgram {
     }
 
     /** Returns the due time of a run whose start the cluster has confirmed. */
-    private Optional<Instant> advance(RunSettings settings, Membership membership, Epoch epoch, Supervision term) {
+    private Optional<Instant> advance(RunSettings settings, Membership membership, Epoch epoch, PrimaryTerm term) {
         runner.describe(settings.source(), settings.timeLimit());
         runner.holdRuns(isFinishing || term.awaitsEndOfRuns());
         return settle(runner.advance(membership, epoch), term);
     }
 
     /** Takes the start back if there is an objection. */
-    private boolean skips(Instant due, Membership membership, Epoch epoch, Supervision term) {
+    private boolean skips(Instant due, Membership membership, Epoch epoch, PrimaryTerm term) {
         if (!runner.isScheduledRun()) {
             return false;
         }
@@ -285,7 +245,7 @@ final class ScheduledProgram {
         return Instant.ofEpochSecond(definition.schedule().after(moment.getEpochSecond()));
     }
 
-    private OptionalInt run(JobVersion version, Instant due, Membership membership, Epoch epoch, Supervision term) {
+    private OptionalInt run(JobVersion version, Instant due, Membership membership, Epoch epoch, PrimaryTerm term) {
         isBusy = true;
         reporter.accept("Starting the run for " + due + ".");
         ActiveRun run = new ActiveRun(due, version.settings(), () -> runner.isStopRequested(due), time);
@@ -404,7 +364,7 @@ final class ScheduledProgram {
     }
 
     /** The last host that has had the job deletes its record. Otherwise the job would be overdue for ever. */
-    private void deleteRecord(Membership membership, Epoch epoch, Supervision term) {
+    private void deleteRecord(Membership membership, Epoch epoch, PrimaryTerm term) {
         long start = time.nanoTime();
         while (time.since(start).compareTo(REMOVAL_DELAY) < 0) {
             term.rest(SECOND);
@@ -443,13 +403,13 @@ final class ScheduledProgram {
      * Writes the record as it is, because the confirmation names the current standbys. The last check-in may be older
      * than the change of the files. Returns whether the write was confirmed.
      */
-    private boolean refreshStatus(Membership membership, Epoch epoch, Supervision term) {
+    private boolean refreshStatus(Membership membership, Epoch epoch, PrimaryTerm term) {
         try {
             String record =
                     membership.checkpoints(epoch).get(definition.checkpoint()).orElse("");
             CompletableFuture<Void> write =
                     membership.writeCheckpointsAsync(epoch, Map.of(definition.checkpoint(), record));
-            return term.awaitWrite(write) && !write.isCompletedExceptionally();
+            return term.await(write::isDone) && !write.isCompletedExceptionally();
         } catch (CheckpointException leaseEnded) {
             return false;
         }
@@ -463,7 +423,7 @@ final class ScheduledProgram {
         }
     }
 
-    private Optional<Instant> settle(Future<?> write, Supervision term) {
-        return term.awaitWrite(write) ? runner.settle() : Optional.empty();
+    private Optional<Instant> settle(Future<?> write, PrimaryTerm term) {
+        return term.await(write::isDone) ? runner.settle() : Optional.empty();
     }
 }

@@ -14,9 +14,9 @@ import dev.coordinator.host.guard.SignalScope;
 import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.host.guard.SurvivorReport;
 import dev.coordinator.host.guard.UptimeClock;
+import dev.coordinator.host.run.PrimaryTerm.TermContext;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,52 +46,13 @@ final class TermProcesses {
     /** How long after KILL a process counts as one that can't be stopped, in hundredths of a second. */
     private static final int SURVIVOR_DELAY = 200;
 
-    /** The lease, as the processes see it. */
-    interface LeaseTerm {
-
-        /** Deadlines by the current lease; without a lease, now. */
-        StopDeadlines currentDeadlines();
-
-        /** Whether all processes must stop. It stays true. */
-        boolean mustStop(StopDeadlines deadlines);
-
-        /** Lets all processes stop, for this reason unless there is one already. */
-        void stopFor(StopReason reason);
-
-        /** Time from TERM to KILL if coordctl dies. */
-        Duration stopTime();
-
-        /** When a stop that begins now ends with KILL, if the lease lasts that long. */
-        long wantedKill(long now);
-
-        /** Reports what was killed, and why. */
-        void noteKill(String text);
-
-        /** Whether a second signal has asked to kill the processes at once. */
-        boolean killsNow();
-
-        /** The signal that is ending coordctl, if it is one that programs know. */
-        Optional<String> endingSignal();
-
-        /** Takes the next signal to pass on to the program. */
-        Optional<String> nextSignal();
-
-        SignalScope signalScope();
-
-        /** Waits, or less if there is an event. */
-        void pause(Duration longest);
-
-        /** The longest pause, if each renewal and each other change ends it. */
-        Optional<Duration> idleTime();
-
-        /** Ends the current pause. Any thread may call it. */
-        void wake();
-    }
-
     /** @param onEnd receives whether the work was cut off */
     private record BackgroundRun(GuardedProcess process, BooleanSupplier mustStop, Consumer<Boolean> onEnd) {}
 
-    private final LeaseTerm term;
+    private final PrimaryTerm term;
+    private final Supervisor supervisor;
+    private final ReceivedSignals signals;
+    private final SignalScope signalScope;
     private final ProgramGuard guard;
     private final ProgramRecords records;
     private final DaemonReport daemons;
@@ -105,22 +66,23 @@ final class TermProcesses {
     private Optional<Registration> providedFiles = Optional.empty();
 
     TermProcesses(
-            LeaseTerm term,
-            ProgramGuard guard,
-            Path lock,
+            PrimaryTerm term,
+            Supervisor supervisor,
+            TermContext context,
             ProgramFiles files,
             SurvivorReport survivors,
-            DaemonReport daemons,
-            UptimeClock uptimeClock,
-            Time time) {
+            DaemonReport daemons) {
         this.term = term;
-        this.guard = guard;
-        this.records = new ProgramRecords(lock);
+        this.supervisor = supervisor;
+        this.signals = context.signals();
+        this.signalScope = context.config().surroundings().signalScope();
+        this.guard = context.config().guard().get();
+        this.records = new ProgramRecords(context.config().programLock());
         this.daemons = daemons;
         this.files = files;
         this.survivors = survivors;
-        this.uptimeClock = uptimeClock;
-        this.time = time;
+        this.uptimeClock = context.uptimeClock();
+        this.time = context.time();
     }
 
     /**
@@ -239,8 +201,10 @@ final class TermProcesses {
 
     private void forwardSignals(GuardedProcess process) {
         if (process.hasStarted()) {
-            for (Optional<String> signal = term.nextSignal(); signal.isPresent(); signal = term.nextSignal()) {
-                process.signal(signal.get(), term.signalScope());
+            for (Optional<String> signal = signals.nextForProgram();
+                    signal.isPresent();
+                    signal = signals.nextForProgram()) {
+                process.signal(signal.get(), signalScope);
             }
         }
     }
@@ -250,7 +214,8 @@ final class TermProcesses {
      * term, because the event of a renewal needs a thread, which the host may refuse.
      */
     private Duration pauseBefore(Duration untilDeadline) {
-        Duration pause = term.idleTime()
+        Duration pause = supervisor
+                .idleTime()
                 .map(longest -> min(longest, untilDeadline.dividedBy(2)))
                 .orElseGet(() -> min(REST_INTERVAL, untilDeadline.dividedBy(20)));
         return max(POLL_INTERVAL, pause);
@@ -259,8 +224,8 @@ final class TermProcesses {
     /** Begins to stop a process, or takes the next step. */
     private void continueStop(GuardedProcess process) {
         long now = uptimeClock.hundredths();
-        long wanted = term.killsNow() ? now : term.wantedKill(now);
-        long kill = process.stop(term.endingSignal(), now, wanted, term.currentDeadlines());
+        long wanted = signals.killsNow() ? now : term.wantedKill(now);
+        long kill = process.stop(signals.usualEnding(), now, wanted, term.currentDeadlines());
         if (now > kill + GUARD_GRACE) {
             process.enforceStop();
         }
@@ -299,14 +264,14 @@ final class TermProcesses {
         int runs = background.size();
         Duration limit = tendBackground();
         if (background.size() == runs) {
-            term.pause(min(longest, limit));
+            supervisor.pause(min(longest, limit));
             tendBackground();
         }
     }
 
     /** Returns how long the runs can do without the next call. */
     private Duration tendBackground() {
-        Duration limit = term.idleTime().orElse(REST_INTERVAL);
+        Duration limit = supervisor.idleTime().orElse(REST_INTERVAL);
         for (BackgroundRun run : List.copyOf(background)) {
             GuardedProcess process = run.process();
             if (!process.hasLiveProcess()) {
@@ -345,7 +310,7 @@ final class TermProcesses {
     private void kill(GuardedProcess process) {
         process.kill();
         while (process.hasLiveProcess()) {
-            term.pause(POLL_INTERVAL);
+            supervisor.pause(POLL_INTERVAL);
             process.enforceStop();
         }
     }
