@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * Back-off policy: how long to wait for a response, how long before a retry, and how to spread the requests of many
  * clients.
  */
-final class BackoffPolicy {
+record BackoffPolicy(Duration maxAttemptTimeout, RandomGenerator random) {
 
     /** Minimum distance between requests, after a burst of {@link #MAX_BURST}. */
     static final Duration MIN_SPACING = Duration.ofMillis(50);
@@ -25,21 +25,13 @@ final class BackoffPolicy {
     private static final int MAX_TIMEOUT_FACTOR = 4;
     private static final int START_ATTEMPTS = 21;
 
-    private final Duration attemptTimeout;
-    private final RandomGenerator random;
-
-    BackoffPolicy(Duration attemptTimeout, RandomGenerator random) {
-        this.attemptTimeout = attemptTimeout;
-        this.random = random;
-    }
-
     /**
      * Returns a third of the interval, and more after failures. Otherwise a cluster that responds slowly would never
      * get through, because some requests void the responses to those before them.
      */
     Duration attemptTimeout(int failures, Duration interval) {
         Duration first = max(MIN_TIMEOUT, interval.dividedBy(3));
-        return min(attemptTimeout, first.multipliedBy(Math.min(MAX_TIMEOUT_FACTOR, 1 + failures / 2)));
+        return min(maxAttemptTimeout, first.multipliedBy(Math.min(MAX_TIMEOUT_FACTOR, 1 + failures / 2)));
     }
 
     /** Returns a timeout that allows several attempts in what is left of the lease. */

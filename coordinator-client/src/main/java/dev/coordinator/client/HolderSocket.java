@@ -20,18 +20,10 @@ import java.util.Optional;
  * Unix domain socket on which the holder of an {@link InstanceLock} listens, as a sign of life. The kernel refuses
  * connections to it only after that process has exited, and tells that to other containers too. Nothing is ever sent.
  */
-final class HolderSocket {
+record HolderSocket(Path file, ServerSocketChannel listener) {
 
     /** Linux allows 107, and Java a little less. */
     private static final int MAX_ADDRESS_BYTES = 100;
-
-    private final Path file;
-    private final ServerSocketChannel listener;
-
-    private HolderSocket(Path file, ServerSocketChannel listener) {
-        this.file = file;
-        this.listener = listener;
-    }
 
     /** Begins to listen; empty if a live process does so already. The caller's lock keeps other callers out. */
     static Optional<HolderSocket> tryListen(Path file) throws IOException {

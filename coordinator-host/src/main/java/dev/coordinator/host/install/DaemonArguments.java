@@ -15,13 +15,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** Arguments for the command that a unit runs. That command's own parser reads them, so that a mistake shows before any change. */
-final class DaemonArguments {
-
-    private final ParseResult parsed;
-
-    private DaemonArguments(ParseResult parsed) {
-        this.parsed = parsed;
-    }
+record DaemonArguments(ParseResult parsed) {
 
     /** Sets the options of the parser's command. */
     static DaemonArguments parse(CommandLine parser, List<String> words) {

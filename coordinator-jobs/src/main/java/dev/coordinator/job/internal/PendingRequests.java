@@ -23,8 +23,10 @@ import java.util.Optional;
  * <p>A request never gives way to another write, because the job would then ignore it. A pause takes 47 bytes, plus the
  * names of the job and the operator, and the reason. A resume has room for nine pauses. A further one is merged with
  * the last, so the due times between those two are skipped as well.
+ *
+ * @param checkpoints all those of the job's pool
  */
-public final class PendingRequests {
+public record PendingRequests(Map<String, String> checkpoints, String job) {
 
     private static final int MAX_NOTE_CHARACTERS = 80;
     private static final int MAX_EARLIER_PAUSES = 8;
@@ -32,19 +34,10 @@ public final class PendingRequests {
     /** In a fuller pool a pause omits its author and reason, because the records need the room. */
     private static final int MAX_BYTES_FOR_NOTES = SpareRoom.POOL_BYTES * 3 / 4;
 
-    private final Map<String, String> checkpoints;
-    private final String job;
-
     public record JobPause(long at, String by, String reason) {}
 
     /** Times by the clocks of the nodes. Both ends belong to the pause. */
     public record EndedPause(long from, long to) {}
-
-    /** Reads the requests for a job from all checkpoints of its pool. */
-    public PendingRequests(Map<String, String> checkpoints, String job) {
-        this.checkpoints = checkpoints;
-        this.job = job;
-    }
 
     public boolean runNow() {
         return has(RUN);
