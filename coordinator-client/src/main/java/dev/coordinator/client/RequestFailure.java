@@ -35,12 +35,8 @@ sealed interface RequestFailure {
      */
     record PermanentRejection(String message, boolean invalidField, boolean denied) implements RequestFailure {
 
-        PermanentRejection(String message, boolean invalidField) {
-            this(message, invalidField, false);
-        }
-
         PermanentRejection(String message) {
-            this(message, false);
+            this(message, false, false);
         }
     }
 
@@ -86,7 +82,7 @@ sealed interface RequestFailure {
             case NOT_FOUND ->
                 reason.equals("UNKNOWN_HANDLE") ? new UnknownHandle(message) : new PermanentRejection(message);
             case FAILED_PRECONDITION -> reason.equals("STALE_SEQUENCE") ? retryLater : new PermanentRejection(message);
-            default -> new PermanentRejection(message, reason.equals("INVALID_FIELD"));
+            default -> new PermanentRejection(message, reason.equals("INVALID_FIELD"), false);
         };
     }
 }

@@ -108,7 +108,9 @@ final class ApplicationStartTest {
     void callOfAListenerOfTheRefreshRunsBeforeTheBeansWithAWarning(boolean hasCluster, CapturedOutput output) {
         application
                 .withPropertyValues("coordinator.enabled=" + hasCluster)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .run(context -> assertThat(done).containsExactly("billed", "reported", "started", "bean"));
 
@@ -118,7 +120,9 @@ final class ApplicationStartTest {
     @Test
     void applicationStartsAlthoughABeanOfThePrimaryHangs() {
         CompletableFuture<Void> run = CompletableFuture.runAsync(
-                () -> quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                () -> quiet.withBean(
+                                Coordinator.class,
+                                () -> ClientTime.standaloneBuilder(time).connect())
                         .withBean(PrimaryLifecycle.class, () -> bean(beanStarted::join))
                         .run(context -> beanStarted.complete(null)),
                 task -> new Thread(task).start());
@@ -155,7 +159,9 @@ final class ApplicationStartTest {
 
     @Test
     void asyncCallBeforeTheJoinWaitsOnItsExecutor() {
-        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+        quiet.withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(Mailer.class)
                 .withInitializer(context -> context.getBeanFactory()
                         .registerSingleton(
@@ -229,7 +235,9 @@ final class ApplicationStartTest {
     private void whileBeansOfALaterTermStart(Consumer<Mailer> bean, Consumer<ConfigurableApplicationContext> check) {
         AtomicReference<Runnable> onStart = new AtomicReference<>(() -> {});
         CompletableFuture<Void> isStarting = new CompletableFuture<>();
-        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+        quiet.withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(Mailer.class)
                 .withBean("taskExecutor", TaskExecutor.class, () -> task -> {
                     Thread thread = new Thread(task);
@@ -347,7 +355,9 @@ final class ApplicationStartTest {
     @Test
     void listenerOfTheRefreshCanWaitForTheScheduler() {
         PlainJobs jobs = new PlainJobs();
-        CompletableFuture<Void> run = start(quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+        CompletableFuture<Void> run = start(quiet.withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(PlainJobs.class, () -> jobs)
                 .withBean(WaitingListener.class, () -> new WaitingListener(jobs.daily)));
 
@@ -366,7 +376,9 @@ final class ApplicationStartTest {
 
     @Test
     void restartWaitsForAClusterThatHasResponded() {
-        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+        quiet.withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .run(context -> {
                     context.stop();
@@ -381,7 +393,9 @@ final class ApplicationStartTest {
     void beansFollowTheListenersOfTheRefreshAndPrecedeACallOfAnotherThread(boolean hasCluster) {
         CompletableFuture<Void> called = new CompletableFuture<>();
         quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .withInitializer(onRefresh(context -> {
                     awaitWaiting(() -> {
@@ -407,7 +421,9 @@ final class ApplicationStartTest {
     @CsvSource({"bean, true", "bean, false", "helper, true", "grantListener, true"})
     void orderDoesNotDependOnWhatIsInjected(String dependency, boolean hasCluster) {
         quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean("bean", PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .withBean("helper", Object.class, Object::new, helper -> helper.setDependsOn("bean"))
                 .withBean("grantListener", GrantAction.class, () -> new GrantAction(() -> done.add("granted")))
@@ -425,7 +441,9 @@ final class ApplicationStartTest {
 
     @Test
     void listenerOfTheRefreshThatAsksForTheRoleStillPrecedesTheBeans() {
-        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+        quiet.withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .withInitializer(onRefresh(context ->
                         done.add("primary " + context.getBean(Membership.class).isPrimary())))
@@ -444,7 +462,9 @@ final class ApplicationStartTest {
     @ValueSource(booleans = {true, false})
     void listenerOfTheRefreshCanWaitForTheBeans(boolean hasCluster) {
         CompletableFuture<Void> run = start(quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(PrimaryLifecycle.class, () -> bean(() -> beanStarted.complete(null)))
                 .withInitializer(onRefresh(context -> {
                     done.add("listening");
@@ -488,7 +508,9 @@ final class ApplicationStartTest {
     /** Through {@link CurrentEpoch}, a bean depends on the pools. They must still start after the membership. */
     @Test
     void restartWaitsForABeanThatUsesTheEpoch() {
-        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+        quiet.withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(
                         "consumer",
                         PrimaryLifecycle.class,
@@ -540,7 +562,9 @@ final class ApplicationStartTest {
     @Test
     void firstRunsWaitForAListenerOfTheGrantForALimitedTime() {
         ApplicationContextRunner scheduling = ManualApplications.withScheduler(quiet, time)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(DailyJob.class, () -> new DailyJob(done))
                 .withBean(
                         ApplicationListener.class,

@@ -145,7 +145,9 @@ final class CallOriginsTest {
     void asyncMethodThrowsToItsCallerOnAStandbyUnlessThatIsATick() {
         ManualApplications.application(time)
                 .withPropertyValues("spring.application.name=billing")
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .withBean(Mailer.class)
                 .run(context -> {
                     Mailer mailer = context.getBean(Mailer.class);

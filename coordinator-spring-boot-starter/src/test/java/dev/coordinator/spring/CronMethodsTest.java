@@ -48,7 +48,8 @@ final class CronMethodsTest {
     private final ApplicationContextRunner application = ManualApplications.withScheduler(
                     ManualApplications.application(time), time)
             .withPropertyValues("spring.application.name=billing", "cron=0 30 10 * * *")
-            .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+            .withBean(
+                    Coordinator.class, () -> ClientTime.standaloneBuilder(time).connect())
             .withBean(Scheduling.class);
 
     @EnableScheduling

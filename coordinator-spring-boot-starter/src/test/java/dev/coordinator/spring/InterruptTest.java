@@ -52,7 +52,8 @@ final class InterruptTest {
     private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
     private final ApplicationContextRunner application = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing")
-            .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+            .withBean(
+                    Coordinator.class, () -> ClientTime.standaloneBuilder(time).connect())
             .withBean(Jobs.class);
 
     interface Work {

@@ -64,7 +64,9 @@ final class JobSettingsTest {
     @Test
     void callWithAnEpochReachesItsPoolAndUnelectableReachesAll() {
         application
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .run(context -> {
                     Membership membership = context.getBean(Membership.class);
                     Reports reports = context.getBean(Reports.class);
@@ -93,7 +95,9 @@ final class JobSettingsTest {
     @Test
     void leaseIsHeldUntilAnOverdueRunHasEndedAndTheApplicationsOwnReasonOutlastsIt() {
         application
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        Coordinator.class,
+                        () -> ClientTime.standaloneBuilder(time).connect())
                 .run(context -> {
                     Membership membership = context.getBean(Membership.class);
                     Reports reports = context.getBean(Reports.class);

@@ -38,7 +38,8 @@ final class RecordedJobTest {
     private final ManualTime time = new ManualTime();
     private final ApplicationContextRunner application = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing")
-            .withBean(Coordinator.class, () -> ClientTime.standalone(time));
+            .withBean(
+                    Coordinator.class, () -> ClientTime.standaloneBuilder(time).connect());
     private final ApplicationContextRunner scheduling =
             ManualApplications.withScheduler(application, time).withUserConfiguration(Scheduling.class);
 

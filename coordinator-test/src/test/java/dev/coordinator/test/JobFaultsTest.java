@@ -123,7 +123,7 @@ final class JobFaultsTest {
     }
 
     private static JobDefinition job(boolean repeats) {
-        return new JobDefinition("tick", EVERY_TWO_SECONDS, Duration.ofMinutes(1), repeats);
+        return new JobDefinition("tick", EVERY_TWO_SECONDS, Duration.ofMinutes(1), repeats, "");
     }
 
     /** Makes a request as a node does, whose clock is right. */

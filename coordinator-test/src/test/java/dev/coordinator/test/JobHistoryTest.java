@@ -237,7 +237,7 @@ final class JobHistoryTest {
 
     private void addJobs(int count) {
         for (int i = 0; i < count; i++) {
-            JobDefinition job = new JobDefinition("j" + runners.size(), HOURLY, Duration.ofDays(1), false);
+            JobDefinition job = new JobDefinition("j" + runners.size(), HOURLY, Duration.ofDays(1), false, "");
             runners.add(new JobRunner(job, log::add, time));
             runners.forEach(this::advance);
         }

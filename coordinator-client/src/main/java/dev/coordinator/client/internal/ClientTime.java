@@ -14,12 +14,7 @@ public final class ClientTime {
         return BuilderMethods.get().time().apply(builder, time);
     }
 
-    /** Like {@link Coordinator#standalone}, with this time. */
-    public static Coordinator standalone(Time time) {
-        return standaloneBuilder(time).connect();
-    }
-
-    /** Returns the builder of such a client, for other timeouts. */
+    /** Returns the builder of a {@link Coordinator#standalone} client with this time. */
     public static CoordinatorBuilder standaloneBuilder(Time time) {
         return set(BuilderMethods.get().standalone().get(), time);
     }

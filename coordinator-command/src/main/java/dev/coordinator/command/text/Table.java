@@ -171,10 +171,6 @@ public final class Table {
             return new Cell(text, Style.PLAIN);
         }
 
-        public static Cell of(long number) {
-            return of(Long.toString(number));
-        }
-
         private static Cell of(Object value) {
             Object present = value instanceof Optional<?> optional
                     ? optional.map(Object.class::cast).orElse("")

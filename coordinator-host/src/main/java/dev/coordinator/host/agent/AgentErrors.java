@@ -61,8 +61,12 @@ final class AgentErrors {
                 1);
     }
 
-    static Status limitReached(String field, String limit, int max) {
-        return status(Code.RESOURCE_EXHAUSTED, "LIMIT_REACHED", field + ": at most " + max + " " + limit, -1);
+    static Status tooManyConnections(int max) {
+        return status(
+                Code.RESOURCE_EXHAUSTED,
+                "LIMIT_REACHED",
+                "connections: at most " + max + " connections to the agent",
+                -1);
     }
 
     static Status invalidId(long id) {

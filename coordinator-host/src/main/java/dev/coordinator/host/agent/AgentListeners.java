@@ -64,7 +64,7 @@ final class AgentListeners {
     private final EventLoops loops;
     private final CallRouter callRouter;
     private final LongPolls longPolls;
-    private final AgentConnectionLimiter limiter = new AgentConnectionLimiter(MAX_CONNECTIONS);
+    private final AgentConnectionLimiter limiter = new AgentConnectionLimiter();
     private final ListenerLimits listenerLimits = new ListenerLimits(new MemoryQuota(MAX_HELD_BYTES), LimitMeter.NONE);
     private final ConnectionAcceptLimiter acceptLimiter;
     private final List<Server> servers = new ArrayList<>();
@@ -217,17 +217,12 @@ final class AgentListeners {
 
         private static final Attributes.Key<Boolean> WITHIN_LIMIT = Attributes.Key.create("has-room");
 
-        private final int max;
         private final AtomicInteger open = new AtomicInteger();
-
-        AgentConnectionLimiter(int max) {
-            this.max = max;
-        }
 
         @Override
         public Attributes transportReady(Attributes attributes) {
             return attributes.toBuilder()
-                    .set(WITHIN_LIMIT, open.incrementAndGet() <= max)
+                    .set(WITHIN_LIMIT, open.incrementAndGet() <= MAX_CONNECTIONS)
                     .build();
         }
 
@@ -242,7 +237,7 @@ final class AgentListeners {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             if (Boolean.FALSE.equals(call.getAttributes().get(WITHIN_LIMIT))) {
-                ErrorStatuses.close(call, AgentErrors.limitReached("connections", "connections to the agent", max));
+                ErrorStatuses.close(call, AgentErrors.tooManyConnections(MAX_CONNECTIONS));
                 return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);

@@ -164,7 +164,7 @@ record JobSpecs(
     JobSpec ofRemoved(String name) {
         return new JobSpec(
                 member(name),
-                new JobDefinition(name, CronLine.parse("@yearly", ZoneOffset.UTC), catchUp, false),
+                new JobDefinition(name, CronLine.parse("@yearly", ZoneOffset.UTC), catchUp, false, ""),
                 List.of("false"),
                 new Login(Optional.empty(), Map.of(), "/", false),
                 Daemons.STOP,

@@ -19,9 +19,7 @@ interface GroupHost {
      * @param onChange runs after the next change, and may run without one. It is the same in each call
      * @return false if a change may go unreported
      */
-    default boolean watch(Runnable onChange) {
-        return false;
-    }
+    boolean watch(Runnable onChange);
 
     /**
      * Checks whether the group could start.
@@ -31,24 +29,16 @@ interface GroupHost {
     Optional<StartObstacle> inspect(boolean isRoutine);
 
     /** Whether {@code install} has asked for an inspection since the last call. It never hangs. */
-    default boolean takeInspectionRequest() {
-        return false;
-    }
+    boolean takeInspectionRequest();
 
     /** Whether a container has started since the last call that may belong to a project, outside its gate. It never hangs. */
-    default boolean takeNewContainer() {
-        return false;
-    }
+    boolean takeNewContainer();
 
     /** Returns the values of {@code --accept} that the installation lacks; empty if that can't be told now. */
-    default Optional<List<String>> undeclaredRisks() {
-        return Optional.empty();
-    }
+    Optional<List<String>> undeclaredRisks();
 
     /** The service of a timer that runs now. It never hangs. */
-    default Optional<String> runningJob() {
-        return Optional.empty();
-    }
+    Optional<String> runningJob();
 
     /** Inspects the group again, just before its start. Returns the error. */
     Optional<String> prepareStart();

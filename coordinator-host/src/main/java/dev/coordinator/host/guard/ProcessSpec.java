@@ -52,10 +52,6 @@ public record ProcessSpec(
                 Optional.empty());
     }
 
-    public ProcessSpec(List<String> command, Map<String, String> environment) {
-        this(command, environment, Optional.empty(), false);
-    }
-
     /**
      * Variables that identify the instance, for every process that is started for it.
      *
@@ -101,7 +97,7 @@ public record ProcessSpec(
 
     /** A command line for the shell. */
     public static ProcessSpec shellCommand(String line, Map<String, String> environment) {
-        return new ProcessSpec(List.of(SystemTool.SH.path(), "-c", line), environment);
+        return new ProcessSpec(List.of(SystemTool.SH.path(), "-c", line), environment, Optional.empty(), false);
     }
 
     /** Moves the line of a {@link #shellCommand} into the environment, where {@code pgrep -f} doesn't find it. */

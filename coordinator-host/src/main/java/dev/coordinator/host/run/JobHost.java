@@ -14,6 +14,8 @@ import dev.coordinator.host.linux.RunRejectedException;
 import dev.coordinator.host.run.SupervisedJob.JobSpec;
 import dev.coordinator.host.startcheck.ProcessNeed;
 import dev.coordinator.host.startcheck.StartChecker;
+import dev.coordinator.host.startcheck.StartNeed;
+import dev.coordinator.host.startcheck.StartReadiness;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.host.state.StateRoots;
 import java.io.IOException;
@@ -150,13 +152,9 @@ public final class JobHost implements AutoCloseable {
         }
     }
 
-    /** The same for all jobs, so that it is checked only once. */
-    ProcessNeed processNeed() {
-        return processNeed;
-    }
-
-    StartChecker startChecker() {
-        return startChecker;
+    /** All jobs share the need for a process, so that it is checked only once. */
+    StartReadiness newReadiness(List<StartNeed> needs, Consumer<String> alerts) {
+        return new StartReadiness(startChecker, processNeed, needs, true, alerts, context.time());
     }
 
     Coordinator coordinator() {

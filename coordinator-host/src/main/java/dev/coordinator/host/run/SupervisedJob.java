@@ -12,7 +12,6 @@ import dev.coordinator.host.linux.RunRejectedException;
 import dev.coordinator.host.run.RunExecution.RunConfig;
 import dev.coordinator.host.run.ScheduledProgram.JobVersion;
 import dev.coordinator.host.startcheck.StartNeed;
-import dev.coordinator.host.startcheck.StartReadiness;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.v1.HostProblem;
@@ -95,13 +94,7 @@ public final class SupervisedJob {
                         RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault()),
                 ProgramWork.unwatched(),
                 Optional.of(program),
-                new StartReadiness(
-                        host.startChecker(),
-                        host.processNeed(),
-                        spec.needs(),
-                        true,
-                        alerts,
-                        host.context().time()),
+                host.newReadiness(spec.needs(), alerts),
                 budget,
                 host::guard,
                 StateDirectory.programLock(root, member.pool(), member.instanceId()),

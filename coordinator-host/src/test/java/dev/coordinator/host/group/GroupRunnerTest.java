@@ -213,6 +213,16 @@ final class GroupRunnerTest {
         }
 
         @Override
+        public Optional<List<String>> undeclaredRisks() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> runningJob() {
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<String> prepareStart() {
             preparations.incrementAndGet();
             mount.join();

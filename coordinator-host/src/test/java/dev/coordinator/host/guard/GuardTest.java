@@ -327,7 +327,8 @@ final class GuardTest {
             Path script = Files.writeString(directory.resolve("script"), "#!/no/such/interpreter\n");
             assertThat(script.toFile().setExecutable(true)).isTrue();
 
-            GuardedProcess process = start(new ProcessSpec(List.of(script.toString()), Map.of()));
+            GuardedProcess process =
+                    start(new ProcessSpec(List.of(script.toString()), Map.of(), Optional.empty(), false));
 
             assertThat(awaitStatus(process)).isEqualTo(127);
             assertThat(process.startFailure()).hasValue("can't run " + script + ": its interpreter is missing");
@@ -628,8 +629,10 @@ final class GuardTest {
             Path missing = directory.resolve("none");
             Path data = Files.createFile(directory.resolve("data"));
 
-            GuardedProcess notFound = start(new ProcessSpec(List.of(missing.toString()), Map.of()));
-            GuardedProcess notExecutable = start(new ProcessSpec(List.of(data.toString()), Map.of()));
+            GuardedProcess notFound =
+                    start(new ProcessSpec(List.of(missing.toString()), Map.of(), Optional.empty(), false));
+            GuardedProcess notExecutable =
+                    start(new ProcessSpec(List.of(data.toString()), Map.of(), Optional.empty(), false));
 
             assertThat(awaitStatus(notFound)).isEqualTo(127);
             assertThat(notFound.startFailure()).hasValue("can't run " + missing + ": No such file or directory");
@@ -641,7 +644,8 @@ final class GuardTest {
         void aProgramMayHaveAnEqualsSignInItsPath() throws Exception {
             Path program = Files.createSymbolicLink(directory.resolve("a=b"), Path.of("/bin/sh"));
 
-            assertThat(awaitStatus(start(new ProcessSpec(List.of(program.toString(), "-c", "exit 7"), Map.of()))))
+            assertThat(awaitStatus(start(new ProcessSpec(
+                            List.of(program.toString(), "-c", "exit 7"), Map.of(), Optional.empty(), false))))
                     .isEqualTo(7);
         }
 
@@ -653,7 +657,8 @@ final class GuardTest {
             assertThat(script.toFile().setExecutable(true)).isTrue();
             List<String> command = List.of(isFoundInThePath ? "sleep" : script.toString(), "a b");
 
-            awaitStatus(start(new ProcessSpec(command, Map.of("PATH", directory + ":" + System.getenv("PATH")))));
+            awaitStatus(start(new ProcessSpec(
+                    command, Map.of("PATH", directory + ":" + System.getenv("PATH")), Optional.empty(), false)));
 
             assertThat(directory.resolve("sleep.out")).hasContent("a b");
         }
@@ -757,7 +762,10 @@ final class GuardTest {
 
         ProcessSpec script(String script) {
             return new ProcessSpec(
-                            List.of("bash", "-c", "cd \"$0\"; " + script, directory.toString(), "two\nlines"), Map.of())
+                            List.of("bash", "-c", "cd \"$0\"; " + script, directory.toString(), "two\nlines"),
+                            Map.of(),
+                            Optional.empty(),
+                            false)
                     .forLease("17", "GRANTED");
         }
 

@@ -23,10 +23,6 @@ public record JobDefinition(
     public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
     public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
 
-    public JobDefinition(String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted) {
-        this(name, schedule, catchUp, repeatsInterrupted, "");
-    }
-
     public JobDefinition(
             String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted, String scheduleText) {
         this(name, schedule, catchUp, repeatsInterrupted, scheduleText, Long.MAX_VALUE);

@@ -546,7 +546,7 @@ final class JobPlannerTest {
     }
 
     private static JobDefinition job(JobSchedule schedule, long catchUpSeconds, boolean repeats) {
-        return new JobDefinition("report", schedule, Duration.ofSeconds(catchUpSeconds), repeats);
+        return new JobDefinition("report", schedule, Duration.ofSeconds(catchUpSeconds), repeats, "");
     }
 
     /** Follows the planner until it only waits. Returns the runs, which need no time. */

@@ -191,7 +191,7 @@ class PoolCommandsIT {
     void aJobIsOperated() {
         Membership host = join("nightly", "host-1");
         JobSchedule yearly = new JobSchedule.FixedDelay(Duration.ofDays(365), Duration.ofDays(365));
-        JobDefinition job = new JobDefinition("backup", yearly, Duration.ofDays(1), false);
+        JobDefinition job = new JobDefinition("backup", yearly, Duration.ofDays(1), false, "");
         host.update(JobAnnouncement.addTo(host.member(), List.of(job)));
         JobRunner runner = new JobRunner(job, warning -> {}, Time.system());
         Epoch epoch = await("a primary")

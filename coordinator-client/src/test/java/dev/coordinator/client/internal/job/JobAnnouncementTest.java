@@ -21,8 +21,8 @@ final class JobAnnouncementTest {
     @Test
     void equalSchedulesGiveEqualLabels() {
         JobSchedule delay = new JobSchedule.FixedDelay(Duration.ofMinutes(1), Duration.ZERO);
-        List<JobDefinition> jobs =
-                List.of(job("z", " 0\t3  * * *", "Etc/UTC"), new JobDefinition("a", delay, Duration.ofDays(1), false));
+        List<JobDefinition> jobs = List.of(
+                job("z", " 0\t3  * * *", "Etc/UTC"), new JobDefinition("a", delay, Duration.ofDays(1), false, ""));
 
         assertThat(JobAnnouncement.addTo(member, jobs).labels())
                 .isEqualTo(Map.of("coordinator/jobs", "a|60s after each run;z|0 3 * * *|UTC"));
