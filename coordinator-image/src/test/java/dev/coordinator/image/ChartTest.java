@@ -141,7 +141,7 @@ final class ChartTest {
         assertThat(configuration.cluster().nodes()).hasSize(5);
         assertThat(configuration.self().api()).hasToString("ha-0.ha-nodes.prod.svc:7400");
         assertThat(configuration.raft().electionTimeout()).contains(Duration.ofSeconds(1));
-        assertThat(configuration.api().tls().isOn()).isTrue();
+        assertThat(configuration.api().tls().certificate()).isPresent();
     }
 
     @Test

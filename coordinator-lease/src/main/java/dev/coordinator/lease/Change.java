@@ -49,7 +49,7 @@ public record Change(
         rankedCandidates = CandidateList.copyOf(rankedCandidates);
     }
 
-    /** Change that does not concern a job. */
+    /** Change that measures no outage, and concerns neither a job nor a scheduled switchover. */
     public Change(
             PoolName pool,
             ChangeKind kind,
@@ -58,37 +58,8 @@ public record Change(
             Optional<InstanceId> to,
             long epoch,
             long wallMillis,
-            long vacantForMillis,
-            long previousSilentForMillis,
-            long scheduledWallMillis,
             List<RankedCandidate> rankedCandidates) {
-        this(
-                pool,
-                kind,
-                trigger,
-                from,
-                to,
-                epoch,
-                wallMillis,
-                vacantForMillis,
-                previousSilentForMillis,
-                scheduledWallMillis,
-                rankedCandidates,
-                Optional.empty());
-    }
-
-    /** Change that concerns neither a job nor a scheduled switchover. */
-    public Change(
-            PoolName pool,
-            ChangeKind kind,
-            Trigger trigger,
-            Optional<InstanceId> from,
-            Optional<InstanceId> to,
-            long epoch,
-            long wallMillis,
-            long vacantForMillis,
-            List<RankedCandidate> rankedCandidates) {
-        this(pool, kind, trigger, from, to, epoch, wallMillis, vacantForMillis, 0, 0, rankedCandidates);
+        this(pool, kind, trigger, from, to, epoch, wallMillis, 0, 0, 0, rankedCandidates, Optional.empty());
     }
 
     public Change withJob(JobEvent event) {

@@ -49,39 +49,7 @@ public sealed interface Command {
             requireBothOrNeither(incarnation, seq);
         }
 
-        /** Check-in of an unknown caller. */
-        public CheckIn(
-                PoolName pool,
-                InstanceId instance,
-                IncarnationId incarnation,
-                List<IncarnationId> supersedes,
-                long nonce,
-                long seq,
-                InstanceAttributes attributes,
-                ReportedEpoch reportedEpoch,
-                boolean release,
-                boolean mayCreatePool,
-                Optional<CheckpointWrite> write,
-                long defaultTtlMillis,
-                ReportedJobs jobs) {
-            this(
-                    pool,
-                    instance,
-                    incarnation,
-                    supersedes,
-                    nonce,
-                    seq,
-                    attributes,
-                    reportedEpoch,
-                    release,
-                    mayCreatePool,
-                    write,
-                    defaultTtlMillis,
-                    jobs,
-                    PoolShare.NO_ACCOUNT);
-        }
-
-        /** Check-in that writes no checkpoints. */
+        /** Check-in of an unknown caller that writes no checkpoints. */
         public CheckIn(
                 PoolName pool,
                 InstanceId instance,
@@ -106,37 +74,30 @@ public sealed interface Command {
                     mayCreatePool,
                     Optional.empty(),
                     0,
-                    ReportedJobs.NONE);
+                    ReportedJobs.NONE,
+                    PoolShare.NO_ACCOUNT);
         }
 
         public CheckIn withAccount(int newAccount) {
-            return with(attributes, write, defaultTtlMillis, jobs, newAccount);
-        }
-
-        public CheckIn withJobs(ReportedJobs newJobs) {
-            return with(attributes, write, defaultTtlMillis, newJobs, account);
+            return with(attributes, write, defaultTtlMillis, newAccount);
         }
 
         public CheckIn withWrite(Optional<CheckpointWrite> newWrite) {
-            return with(attributes, newWrite, defaultTtlMillis, jobs, account);
+            return with(attributes, newWrite, defaultTtlMillis, account);
         }
 
         CheckIn withoutWork() {
-            return with(attributes.withWork(WorkFacts.NONE), write, defaultTtlMillis, jobs, account);
+            return with(attributes.withWork(WorkFacts.NONE), write, defaultTtlMillis, account);
         }
 
         /** The same check-in with another stated lease and another default; 0 for none. */
         public CheckIn withLeaseTtl(long statedMillis, long defaultMillis) {
-            return with(attributes.withLeaseTtl(statedMillis), write, defaultMillis, jobs, account);
+            return with(attributes.withLeaseTtl(statedMillis), write, defaultMillis, account);
         }
 
-        /** The sender, and what it requests about the lease, never change on the way to the log. */
+        /** The sender, its jobs, and what it requests about the lease never change on the way to the log. */
         private CheckIn with(
-                InstanceAttributes attributes,
-                Optional<CheckpointWrite> write,
-                long defaultTtlMillis,
-                ReportedJobs jobs,
-                int account) {
+                InstanceAttributes attributes, Optional<CheckpointWrite> write, long defaultTtlMillis, int account) {
             return new CheckIn(
                     pool,
                     instance,
@@ -175,16 +136,6 @@ public sealed interface Command {
 
         public Leave {
             requireBothOrNeither(incarnation, seq);
-        }
-
-        /** Orderly leave, sent by the incarnation itself. */
-        public Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq) {
-            this(pool, instance, incarnation, seq, false);
-        }
-
-        /** Leave without a report about the work. */
-        public Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq, boolean processDied) {
-            this(pool, instance, incarnation, seq, processDied, Optional.empty());
         }
     }
 

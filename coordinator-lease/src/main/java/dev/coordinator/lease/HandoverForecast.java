@@ -103,7 +103,6 @@ public final class HandoverForecast {
                 Optional.of(successor.id()),
                 0,
                 0,
-                0,
                 List.of());
     }
 }

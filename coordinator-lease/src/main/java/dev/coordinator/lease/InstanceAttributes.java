@@ -31,24 +31,13 @@ public record InstanceAttributes(
 
     /** Default attributes: electable, priority 0, all others empty. */
     public static final InstanceAttributes DEFAULT =
-            new InstanceAttributes(true, "", 0, "", Collections.emptySortedMap(), Info.NONE);
+            new InstanceAttributes(true, "", 0, "", Collections.emptySortedMap(), Info.NONE, 0, WorkFacts.NONE);
 
     public InstanceAttributes {
         labels = labels.isEmpty()
                 ? Collections.emptySortedMap()
                 : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
         work = work.equals(WorkFacts.NONE) ? WorkFacts.NONE : work; // Shared, to save memory.
-    }
-
-    /** Attributes of an instance that states no lease, and reports nothing about its work. */
-    public InstanceAttributes(
-            boolean electable,
-            String unelectableReason,
-            int priority,
-            String address,
-            SortedMap<String, String> labels,
-            Info info) {
-        this(electable, unelectableReason, priority, address, labels, info, 0, WorkFacts.NONE);
     }
 
     public InstanceAttributes withLeaseTtl(long millis) {

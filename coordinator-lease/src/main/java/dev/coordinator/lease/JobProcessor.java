@@ -196,6 +196,6 @@ record JobProcessor(ApplyContext context, Pool pool) {
 
     private Change change(
             ChangeKind kind, Trigger trigger, Optional<InstanceId> from, Optional<InstanceId> to, JobEvent event) {
-        return new Change(pool.name(), kind, trigger, from, to, 0, context.wallMillis(), 0, List.of()).withJob(event);
+        return new Change(pool.name(), kind, trigger, from, to, 0, context.wallMillis(), List.of()).withJob(event);
     }
 }

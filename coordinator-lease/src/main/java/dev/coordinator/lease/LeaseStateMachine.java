@@ -35,14 +35,10 @@ public final class LeaseStateMachine {
 
     /** Creates the empty state of a new cluster. */
     public LeaseStateMachine() {
-        this(ClusterLimits.FIXED);
+        this(ClusterLimits.FIXED, RulesVersion.V1);
     }
 
-    /** Creates a state with other limits, for tests. Snapshots do not contain the limits. */
-    LeaseStateMachine(ClusterLimits clusterLimits) {
-        this(clusterLimits, RulesVersion.V1);
-    }
-
+    /** Creates a state with other limits or rules, for tests. Snapshots do not contain the limits. */
     LeaseStateMachine(ClusterLimits clusterLimits, RulesVersion rules) {
         this.pools = new Pools(clusterLimits, ClusterTime.ZERO);
         this.idAllocator = new IdAllocator(rules);
@@ -156,11 +152,6 @@ public final class LeaseStateMachine {
 
     public ClusterPolicy policy() {
         return pools.policy();
-    }
-
-    /** Site that is preferred for all pools, and so for the leader. A preference for a prefix doesn't count. */
-    public Optional<String> preferredSite() {
-        return pools.policy().preferredSiteOf("");
     }
 
     /**

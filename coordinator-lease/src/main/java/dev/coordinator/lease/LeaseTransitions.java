@@ -217,7 +217,8 @@ record LeaseTransitions(ApplyContext context, Pool pool) {
                         0,
                         pool.primarySilentForMillis(context.now()),
                         0,
-                        ranking().explainIneligible()));
+                        ranking().explainIneligible(),
+                        Optional.empty()));
     }
 
     void yieldForOneInterval(Instance instance) {
@@ -331,7 +332,6 @@ record LeaseTransitions(ApplyContext context, Pool pool) {
                         Optional.of(chosen.id()),
                         0,
                         context.wallMillis(),
-                        0,
                         rankedCandidates));
     }
 
@@ -366,7 +366,8 @@ record LeaseTransitions(ApplyContext context, Pool pool) {
                         context.now().millisSince(vacancy.since()),
                         pool.primarySilentForMillis(context.now()),
                         0,
-                        rankedCandidates));
+                        rankedCandidates,
+                        Optional.empty()));
         if (context.usesRules(RulesVersion.V2)) {
             pool.recordPrimaryCheckIn(context.now());
         }

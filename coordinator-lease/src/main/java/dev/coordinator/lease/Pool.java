@@ -409,7 +409,7 @@ final class Pool {
             Optional<InstanceId> from,
             Optional<InstanceId> to,
             long epoch) {
-        recordChange(context, new Change(name, kind, trigger, from, to, epoch, context.wallMillis(), 0, List.of()));
+        recordChange(context, new Change(name, kind, trigger, from, to, epoch, context.wallMillis(), List.of()));
     }
 
     void recordChange(ApplyContext context, Change change) {

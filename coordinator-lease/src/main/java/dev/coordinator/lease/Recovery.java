@@ -163,7 +163,6 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 Optional.empty(),
                 ended.map(leaseGrant -> leaseGrant.epoch().number()).orElse(0L),
                 wallMillis,
-                0,
                 List.of());
     }
 
@@ -177,7 +176,6 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 scheduledSwitchover.to(),
                 0,
                 wallMillis,
-                0,
                 List.of());
     }
 

@@ -60,11 +60,6 @@ public final class StateStatistics {
     private final Map<ProblemKind, Integer> hostProblems = new EnumMap<>(ProblemKind.class);
     private final BiConsumer<PoolName, Boolean> observer;
 
-    /** Also keeps separate figures of the first {@code max} pools. */
-    public StateStatistics(int max) {
-        this(max, (pool, hasPrimary) -> {});
-    }
-
     /** @param observer receives the name of each pool that is added, and whether it has a primary */
     public StateStatistics(int max, BiConsumer<PoolName, Boolean> observer) {
         this.observer = observer;

@@ -123,6 +123,7 @@ record SwitchoverSchedule(ApplyContext context, Pool pool) {
                         0,
                         0,
                         about.atWallMillis(),
-                        List.of()));
+                        List.of(),
+                        Optional.empty()));
     }
 }

@@ -92,13 +92,12 @@ final class ChangeHistoryTest {
                 Optional.empty(),
                 1,
                 wallMillis,
-                0,
                 List.of()));
     }
 
     private void add(ChangeKind kind, long epoch) {
         changeHistory.add(new Change(
-                PoolScenario.POOL, kind, Trigger.NONE, Optional.empty(), Optional.empty(), epoch, 0, 0, List.of()));
+                PoolScenario.POOL, kind, Trigger.NONE, Optional.empty(), Optional.empty(), epoch, 0, List.of()));
     }
 
     private List<Long> epochs(ChangeKind kind) {

@@ -36,6 +36,6 @@ final class ChangeTest {
 
     private static Change change(ChangeKind kind, ChangeCause cause) {
         return new Change(
-                new PoolName("p"), kind, Trigger.of(cause), Optional.empty(), Optional.empty(), 1, 0, 0, List.of());
+                new PoolName("p"), kind, Trigger.of(cause), Optional.empty(), Optional.empty(), 1, 0, List.of());
     }
 }

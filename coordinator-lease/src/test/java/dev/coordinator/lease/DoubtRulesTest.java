@@ -122,7 +122,8 @@ final class DoubtRulesTest {
     }
 
     private CommandResult.CheckInResult checkIn(String id, ReportedJobs report, boolean releases) {
-        return (CommandResult.CheckInResult) apply(new Command.CheckIn(
+        return (CommandResult.CheckInResult) apply(TestCommands.withJobs(
+                new Command.CheckIn(
                         POOL,
                         new InstanceId(id),
                         new IncarnationId(1),
@@ -132,8 +133,8 @@ final class DoubtRulesTest {
                         InstanceAttributes.DEFAULT.withPriority("cba".indexOf(id)),
                         Command.ReportedEpoch.UNSPECIFIED,
                         releases,
-                        true)
-                .withJobs(report));
+                        true),
+                report));
     }
 
     private CommandResult apply(Command command) {

@@ -106,7 +106,6 @@ class JobEventLogTest {
     }
 
     private static Change change(ChangeKind kind, long minute) {
-        return new Change(
-                POOL, kind, Trigger.NONE, Optional.empty(), Optional.empty(), 0, minute * 60_000, 0, List.of());
+        return new Change(POOL, kind, Trigger.NONE, Optional.empty(), Optional.empty(), 0, minute * 60_000, List.of());
     }
 }

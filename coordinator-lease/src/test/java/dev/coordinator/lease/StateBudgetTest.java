@@ -607,7 +607,7 @@ final class StateBudgetTest {
     }
 
     private void leave(String pool, String id) {
-        assertThat(apply(new Command.Leave(new PoolName(pool), new InstanceId(id), new IncarnationId(1), ++seq)))
+        assertThat(apply(TestCommands.leave(new PoolName(pool), new InstanceId(id), new IncarnationId(1), ++seq)))
                 .isInstanceOf(CommandResult.Left.class);
     }
 

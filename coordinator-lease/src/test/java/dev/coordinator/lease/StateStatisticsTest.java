@@ -77,7 +77,7 @@ final class StateStatisticsTest {
         a.checksIn().isPrimary(1);
         Recovery.RecoveryResult outcome =
                 new Recovery(1_800_000_000_000L, 0, false, PoolScenario.OPERATOR).recover(machine.snapshot());
-        StateStatistics recovered = new StateStatistics(0);
+        StateStatistics recovered = new StateStatistics(0, (_, _) -> {});
         LeaseStateMachine.from(((Recovery.RecoveryResult.Recovered) outcome).snapshot())
                 .addStatistics(Optional.empty(), 10, recovered);
         assertThat(recovered.pools()).containsEntry(StateStatistics.PoolState.QUIET, 1);
@@ -99,7 +99,7 @@ final class StateStatisticsTest {
             SettingsOverrides some = PoolScenario.timing(10_000, 60_000);
             scenario.does(new Command.SetPoolSettings(new PoolName("pool-" + pool), some, Requester.NONE));
         }
-        StateStatistics two = new StateStatistics(0);
+        StateStatistics two = new StateStatistics(0, (_, _) -> {});
 
         assertThat(machine.addStatistics(Optional.empty(), 2, two)).contains(new PoolName("pool-1"));
 
@@ -126,12 +126,12 @@ final class StateStatisticsTest {
                 new PoolName("zebra"), PoolScenario.timing(10_000, 60_000), Requester.NONE));
         PoolName name = machine.list("", Optional.empty(), 1).get(0).name();
 
-        StateStatistics two = new StateStatistics(2);
+        StateStatistics two = new StateStatistics(2, (_, _) -> {});
         machine.addStatistics(Optional.empty(), 10, two);
         assertThat(two.firstPools())
                 .containsExactly(
                         new PoolStatistics(name, 1, 1, false), new PoolStatistics(new PoolName("zebra"), 0, 0, false));
-        StateStatistics one = new StateStatistics(1);
+        StateStatistics one = new StateStatistics(1, (_, _) -> {});
         machine.addStatistics(Optional.empty(), 10, one);
         assertThat(one.firstPools()).containsExactly(new PoolStatistics(name, 1, 1, false));
         assertThat(one.poolCount()).isEqualTo(2);
@@ -151,7 +151,7 @@ final class StateStatisticsTest {
     }
 
     private StateStatistics taken(int page) {
-        StateStatistics stateStatistics = new StateStatistics(0);
+        StateStatistics stateStatistics = new StateStatistics(0, (_, _) -> {});
         Optional<PoolName> last = machine.addStatistics(Optional.empty(), page, stateStatistics);
         for (int pages = 0; last.isPresent() && pages < 100; pages++) {
             last = machine.addStatistics(last, page, stateStatistics);

@@ -112,7 +112,7 @@ final class TestInstance {
     }
 
     ReceivedResponse leaves() {
-        return scenario.does(new Command.Leave(PoolScenario.POOL, id, incarnation, nextSeq()));
+        return scenario.does(TestCommands.leave(PoolScenario.POOL, id, incarnation, nextSeq()));
     }
 
     ReceivedResponse leavesAfterCrash() {

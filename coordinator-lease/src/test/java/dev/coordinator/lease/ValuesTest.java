@@ -100,7 +100,7 @@ final class ValuesTest {
     }
 
     private static Command.Leave leave(long incarnation, long seq) {
-        return new Command.Leave(PoolScenario.POOL, new InstanceId("a"), new IncarnationId(incarnation), seq);
+        return TestCommands.leave(PoolScenario.POOL, new InstanceId("a"), new IncarnationId(incarnation), seq);
     }
 
     private static Command.CheckIn checkIn(long incarnation, long seq) {

@@ -49,7 +49,7 @@ public final class BenchmarkInstances {
                 List.of(),
                 0,
                 1,
-                new InstanceAttributes(true, "", 0, host + ".example.org:8080", labels, Info.NONE),
+                new InstanceAttributes(true, "", 0, host + ".example.org:8080", labels, Info.NONE, 0, WorkFacts.NONE),
                 ReportedEpoch.NONE,
                 false,
                 true);

@@ -47,7 +47,7 @@ final class FirstBudgetTest {
         IncarnationId process = new IncarnationId(1 + seq / 300);
         TreeMap<String, String> values = new TreeMap<>(Map.of("job/a", "x".repeat(300 * random.nextInt(4))));
         return switch (random.nextInt(20)) {
-            case 0, 1 -> new Command.Leave(pool, id, process, seq);
+            case 0, 1 -> TestCommands.leave(pool, id, process, seq);
             case 2 -> new Command.UpdateCheckpoints(pool, values, false, Requester.NONE);
             case 3 ->
                 new Command.Operate(

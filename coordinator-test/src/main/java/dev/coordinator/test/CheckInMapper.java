@@ -15,6 +15,7 @@ import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.WorkFacts;
@@ -62,7 +63,8 @@ final class CheckInMapper {
                 true,
                 write(request),
                 0,
-                ReportedJobs.NONE);
+                ReportedJobs.NONE,
+                PoolShare.NO_ACCOUNT);
     }
 
     private static Optional<CheckpointWrite> write(CheckInRequest request) {

@@ -12,6 +12,7 @@ import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
@@ -134,17 +135,20 @@ final class SimulatedCheckIns {
             latest.doubts().forEach(text -> problems.add(new ReportedProblem(ProblemKind.START_DOUBTED, text)));
         });
         return new Command.CheckIn(
-                        SimulatedPool.NAME,
-                        InstanceId.of(id),
-                        new IncarnationId(incarnation),
-                        incarnation > 1 ? List.of(new IncarnationId(incarnation - 1)) : List.of(),
-                        response.map(CommandResult.CheckInResult::nonce).orElse(0L),
-                        ++seq,
-                        attributes(),
-                        Command.ReportedEpoch.of(epoch),
-                        releases,
-                        true)
-                .withJobs(new ReportedJobs(List.of(), List.of(), problems));
+                SimulatedPool.NAME,
+                InstanceId.of(id),
+                new IncarnationId(incarnation),
+                incarnation > 1 ? List.of(new IncarnationId(incarnation - 1)) : List.of(),
+                response.map(CommandResult.CheckInResult::nonce).orElse(0L),
+                ++seq,
+                attributes(),
+                Command.ReportedEpoch.of(epoch),
+                releases,
+                true,
+                Optional.empty(),
+                0,
+                new ReportedJobs(List.of(), List.of(), problems),
+                PoolShare.NO_ACCOUNT);
     }
 
     private InstanceAttributes attributes() {
@@ -155,7 +159,8 @@ final class SimulatedCheckIns {
                 .map(part -> new WorkFacts.BrokenPart(false, part.name(), part.reason()))
                 .toList();
         Map<String, String> labels = Map.of("site", rank.site());
-        return new InstanceAttributes(isElectable(), reason, rank.priority(), "", new TreeMap<>(labels), Info.NONE)
+        return new InstanceAttributes(
+                        isElectable(), reason, rank.priority(), "", new TreeMap<>(labels), Info.NONE, 0, WorkFacts.NONE)
                 .withWork(new WorkFacts(OptionalLong.of(workingEpoch), Optional.empty(), failing));
     }
 

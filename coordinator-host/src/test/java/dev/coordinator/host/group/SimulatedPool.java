@@ -53,7 +53,7 @@ final class SimulatedPool {
         this.setup = setup;
         decide(new Command.RaiseRules(setup.rules()));
         decide(new Command.ChangePolicy(new PolicyChange.PreferSite("", "a"), Requester.NONE));
-        assertThat(rules.preferredSite()).hasValue("a");
+        assertThat(rules.policy().preferredSiteOf("")).hasValue("a");
         long ttlMillis = setup.ttl().toMillis();
         SettingsOverrides settings = SettingsOverrides.ofTiming(ttlMillis / 4, ttlMillis)
                 .with(PoolSetting.FAILBACK, setup.hasFailback() ? 1 : 0)

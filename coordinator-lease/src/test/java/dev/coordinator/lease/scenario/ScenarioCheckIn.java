@@ -5,6 +5,7 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.HostLabels;
 import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.SitePreference;
 import java.util.ArrayList;
@@ -148,7 +149,8 @@ final class ScenarioCheckIn {
                 mayCreatePool,
                 write,
                 0,
-                jobs.report());
+                jobs.report(),
+                PoolShare.NO_ACCOUNT);
     }
 
     Command renewal(TokenReader tokenReader) {

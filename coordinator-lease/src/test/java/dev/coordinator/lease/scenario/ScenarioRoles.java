@@ -52,7 +52,7 @@ final class ScenarioRoles {
             long seq = sender.incarnation.isBare() ? 0 : Long.MAX_VALUE;
             return new Line(
                     sender.toString(),
-                    new Command.Leave(sender.pool, sender.id, sender.incarnation, seq, true),
+                    new Command.Leave(sender.pool, sender.id, sender.incarnation, seq, true, Optional.empty()),
                     Optional.empty());
         }
         boolean inFull = first.accept("checks", "in");

@@ -75,13 +75,7 @@ public record NodeConfiguration(
      * @param clientCa authority of client certificates; present if clients are asked for one
      */
     public record ApiTls(
-            Optional<Path> certificate, Optional<Path> key, Optional<Path> clientCa, ClientAuth clientAuth) {
-
-        /** Whether TLS is required. */
-        public boolean isOn() {
-            return certificate.isPresent();
-        }
-    }
+            Optional<Path> certificate, Optional<Path> key, Optional<Path> clientCa, ClientAuth clientAuth) {}
 
     /** Whether clients must present a certificate. */
     public enum ClientAuth {

@@ -62,21 +62,12 @@ public record NodeInfo(
 
     /** For a node that has applied no log. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining) {
-        this(node, storageId, lastLogIndex, draining, Optional.empty());
-    }
-
-    public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining, LogChecksum applied) {
-        this(node, storageId, lastLogIndex, draining, Optional.of(applied));
-    }
-
-    private NodeInfo(
-            NodeId node, StorageId storageId, long lastLogIndex, boolean draining, Optional<LogChecksum> applied) {
         this(
                 node,
                 storageId,
                 lastLogIndex,
                 draining,
-                applied,
+                Optional.empty(),
                 RulesVersion.latestNumber(),
                 NodeProgress.PROMPT,
                 "",
@@ -84,52 +75,6 @@ public record NodeInfo(
                 Optional.empty(),
                 Succession.NONE,
                 Optional.empty());
-    }
-
-    public NodeInfo with(NodeProgress reported) {
-        return with(reported, report, placement, links, succession, upgrade);
-    }
-
-    public NodeInfo withReport(String text) {
-        return with(progress, text, placement, links, succession, upgrade);
-    }
-
-    public NodeInfo with(NodePlacement place) {
-        return with(progress, report, place, links, succession, upgrade);
-    }
-
-    public NodeInfo with(LinkReport measured) {
-        return with(progress, report, placement, Optional.of(measured), succession, upgrade);
-    }
-
-    public NodeInfo with(Succession next) {
-        return with(progress, report, placement, links, next, upgrade);
-    }
-
-    public NodeInfo with(UpgradeProgress own) {
-        return with(progress, report, placement, links, succession, Optional.of(own));
-    }
-
-    private NodeInfo with(
-            NodeProgress progress,
-            String report,
-            NodePlacement placement,
-            Optional<LinkReport> links,
-            Succession succession,
-            Optional<UpgradeProgress> upgrade) {
-        return new NodeInfo(
-                node,
-                storageId,
-                lastLogIndex,
-                draining,
-                applied,
-                newestRules,
-                progress,
-                report,
-                placement,
-                links,
-                succession,
-                upgrade);
     }
 
     /** Whether its release is before {@link RulesFloor#RELEASE}. */

@@ -66,13 +66,9 @@ public final class DataDirectory implements Closeable {
     /**
      * Creates the data directory of a node that joins a running cluster, under a number that was never used before.
      *
+     * @param files the content of each further file, by its name
      * @throws DataDirectoryException if the directory is not empty
      */
-    public static void join(Path root, String clusterId, NodeId node, StorageId storageId) throws IOException {
-        join(root, clusterId, node, storageId, Map.of());
-    }
-
-    /** As above, with further files: the content of each by its name. */
     public static void join(Path root, String clusterId, NodeId node, StorageId storageId, Map<String, String> files)
             throws IOException {
         create(root, clusterId, node, storageId, fresh -> fresh.writeFiles(files));

@@ -34,17 +34,9 @@ public record InitialSnapshot(long index, SnapshotSource source) {
     /**
      * Creates the data directory of a node that starts from this snapshot.
      *
-     * @throws DataDirectoryException if the directory is not empty
-     */
-    public void bootstrap(RaftNodeConfig settings) throws IOException {
-        bootstrap(settings, Optional.empty(), Map.of());
-    }
-
-    /**
-     * Like {@link #bootstrap(RaftNodeConfig)}, for a restore.
-     *
      * @param replacedClusterId the cluster whose nodes this one tells to retire
      * @param files the content of each further file, by its name
+     * @throws DataDirectoryException if the directory is not empty
      */
     public void bootstrap(RaftNodeConfig settings, Optional<String> replacedClusterId, Map<String, String> files)
             throws IOException {

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFac
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Sets;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
@@ -420,18 +421,19 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
 
     private NodeInfo nodeInfo() {
         boolean yields = progressMonitor.yieldsElections() || reachability.hasFailedAsLeader();
-        NodeInfo info = new NodeInfo(
-                        name,
-                        directory.storageId(),
-                        status().lastLogIndex(),
-                        draining,
-                        stateMachine.checksum().latest())
-                .with(progressMonitor.progress())
-                .with(placement)
-                .with(new Succession(yields, leaderChoice.get()))
-                .withReport(report);
-        NodeInfo withLinks = links.get().map(info::with).orElse(info);
-        return upgrade.get().map(withLinks::with).orElse(withLinks);
+        return new NodeInfo(
+                name,
+                directory.storageId(),
+                status().lastLogIndex(),
+                draining,
+                Optional.of(stateMachine.checksum().latest()),
+                RulesVersion.latestNumber(),
+                progressMonitor.progress(),
+                report,
+                placement,
+                links.get(),
+                new Succession(yields, leaderChoice.get()),
+                upgrade.get());
     }
 
     /** Sets what other nodes learn about the upgrade of this one. The supplier must not block. */

@@ -60,31 +60,6 @@ public record RaftNodeConfig(
         require(snapshotEntries >= 1, "snapshots are taken after at least 1 entry, not " + snapshotEntries);
     }
 
-    /** For a node without a site, and with a fixed election timeout. */
-    public RaftNodeConfig(
-            String clusterId,
-            NodeId self,
-            Path directory,
-            HostPort bind,
-            Map<NodeId, HostPort> members,
-            Optional<ListenerTls> tls,
-            Duration electionTimeout,
-            Duration snapshotInterval,
-            long snapshotEntries) {
-        this(
-                clusterId,
-                self,
-                directory,
-                bind,
-                members,
-                tls,
-                electionTimeout,
-                snapshotInterval,
-                snapshotEntries,
-                NodePlacement.NONE,
-                false);
-    }
-
     static void requireClusterId(String clusterId) {
         require(
                 CLUSTER_ID.matcher(clusterId).matches(),

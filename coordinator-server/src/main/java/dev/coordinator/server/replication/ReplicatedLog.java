@@ -99,23 +99,13 @@ public interface ReplicatedLog extends AutoCloseable {
             boolean stalled,
             boolean replaying) {
 
-        /** Status of a node that is not stalled, and has replayed its log. */
-        public LogStatus(
-                RaftRole role,
-                long term,
-                Optional<NodeId> leader,
-                long appliedIndex,
-                long committedIndex,
-                long lastLogIndex) {
-            this(role, term, leader, appliedIndex, committedIndex, lastLogIndex, false, false);
-        }
-
         public LogStatus asStalled() {
             return new LogStatus(role, term, leader, appliedIndex, committedIndex, lastLogIndex, true, replaying);
         }
 
         /** Status before anything is known. */
-        public static final LogStatus UNKNOWN = new LogStatus(RaftRole.CANDIDATE, 0, Optional.empty(), 0, 0, 0);
+        public static final LogStatus UNKNOWN =
+                new LogStatus(RaftRole.CANDIDATE, 0, Optional.empty(), 0, 0, 0, false, false);
 
         /** Raft role of a node. */
         public enum RaftRole {

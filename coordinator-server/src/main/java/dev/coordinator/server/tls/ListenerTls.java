@@ -113,15 +113,7 @@ public final class ListenerTls {
     /**
      * Reads the files.
      *
-     * @throws ConfigurationException if they can't be used
-     */
-    public static ListenerTls open(TlsFiles sources, Time time) throws ConfigurationException {
-        return open(sources, Optional.empty(), time);
-    }
-
-    /**
-     * Reads the files of a listener that is called at this address. A reload must not remove it from the certificate.
-     *
+     * @param address at which the listener is called. A reload must not remove it from the certificate
      * @throws ConfigurationException if they can't be used
      */
     public static ListenerTls open(TlsFiles sources, Optional<HostPort> address, Time time)

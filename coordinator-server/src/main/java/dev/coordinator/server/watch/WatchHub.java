@@ -100,7 +100,7 @@ public final class WatchHub implements AutoCloseable {
             subscriptions.add(subscription);
             subscription.start(cursor);
         });
-        return Optional.of(new Handle(subscription));
+        return Optional.of(new Watch(subscription));
     }
 
     /** Cursor for a watch of the changes after this log entry. */
@@ -184,16 +184,17 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    private final class Handle implements Watch {
+    /** Handle of a running watch. Thread-safe; never blocks. */
+    public final class Watch {
 
         private final Subscription subscription;
         private final AtomicBoolean readyPending = new AtomicBoolean();
 
-        Handle(Subscription subscription) {
+        private Watch(Subscription subscription) {
             this.subscription = subscription;
         }
 
-        @Override
+        /** Must be called when the watcher is ready for messages again. */
         public void ready() {
             if (readyPending.compareAndSet(false, true)) {
                 execute(() -> {
@@ -203,20 +204,10 @@ public final class WatchHub implements AutoCloseable {
             }
         }
 
-        @Override
+        /** Ends the watch. The watcher may still receive messages that are being sent. */
         public void cancel() {
             execute(() -> remove(subscription));
         }
-    }
-
-    /** Handle of a running watch. Thread-safe; never blocks. */
-    public interface Watch {
-
-        /** Must be called when the watcher is ready for messages again. */
-        void ready();
-
-        /** Ends the watch. The watcher may still receive messages that are being sent. */
-        void cancel();
     }
 
     /**

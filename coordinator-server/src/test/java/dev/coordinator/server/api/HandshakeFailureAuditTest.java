@@ -50,6 +50,7 @@ final class HandshakeFailureAuditTest {
                         Optional.of(new ConfiguredFile("api.tls.client_ca", folder.resolve("ca.crt"))),
                         ClientAuth.REQUIRED,
                         Optional.empty()),
+                Optional.empty(),
                 new ManualTime());
         node = TestNode.withTls(
                 tls,

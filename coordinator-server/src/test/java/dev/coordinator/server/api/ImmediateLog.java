@@ -128,7 +128,7 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
     }
 
     public synchronized LogStatus status() {
-        return new LogStatus(role, 7, leader, index, index, index);
+        return new LogStatus(role, 7, leader, index, index, index, false, false);
     }
 
     @Override

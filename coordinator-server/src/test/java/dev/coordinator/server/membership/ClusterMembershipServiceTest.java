@@ -271,7 +271,7 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void operatorCannotMakeAWitnessTheLeader() {
-        three.nodeInfos.put(raft(2), new NodeInfo(id(2), StorageId.FIRST, 9, false).with(WITNESS));
+        three.nodeInfos.put(raft(2), NodeInfos.with(new NodeInfo(id(2), StorageId.FIRST, 9, false), WITNESS));
 
         assertThat(outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(2)), callback)))
                 .isEqualTo(new MembershipResult.Rejected(
@@ -282,7 +282,7 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void transferPassesOverAWitnessWithALongerLogAndRecordsTheChoice() {
-        three.nodeInfos.put(raft(2), new NodeInfo(id(2), StorageId.FIRST, 9, false).with(WITNESS));
+        three.nodeInfos.put(raft(2), NodeInfos.with(new NodeInfo(id(2), StorageId.FIRST, 9, false), WITNESS));
         setNodeInfo(3, false);
         ClusterMembershipService service = membership(three);
 
@@ -295,7 +295,7 @@ final class ClusterMembershipServiceTest {
 
     @Test
     void drainedLeaderHandsOverToAWitnessIfNoOtherNodeResponds() {
-        three.nodeInfos.put(raft(2), new NodeInfo(id(2), StorageId.FIRST, 9, false).with(WITNESS));
+        three.nodeInfos.put(raft(2), NodeInfos.with(new NodeInfo(id(2), StorageId.FIRST, 9, false), WITNESS));
         ClusterMembershipService service = membership(three);
 
         outcome(callback -> service.handOver(id(1), Optional.empty(), Optional.empty(), callback));
@@ -309,7 +309,9 @@ final class ClusterMembershipServiceTest {
         setNodeInfo(2, false);
         three.nodeInfos.put(
                 raft(3),
-                new NodeInfo(id(3), StorageId.FIRST, 1, false).with(new NodePlacement(SiteName.parse("ams"), false)));
+                NodeInfos.with(
+                        new NodeInfo(id(3), StorageId.FIRST, 1, false),
+                        new NodePlacement(SiteName.parse("ams"), false)));
 
         outcome(callback -> membership(three).handOver(id(1), Optional.empty(), SiteName.parse("ams"), callback));
 
@@ -320,8 +322,10 @@ final class ClusterMembershipServiceTest {
     void nodeThatIsCatchingUpComesAfterAWitness() {
         three.nodeInfos.put(
                 raft(2),
-                new NodeInfo(id(2), StorageId.FIRST, 899, false).with(new NodePlacement(SiteName.parse("ams"), false)));
-        three.nodeInfos.put(raft(3), new NodeInfo(id(3), StorageId.FIRST, 1_000, false).with(WITNESS));
+                NodeInfos.with(
+                        new NodeInfo(id(2), StorageId.FIRST, 899, false),
+                        new NodePlacement(SiteName.parse("ams"), false)));
+        three.nodeInfos.put(raft(3), NodeInfos.with(new NodeInfo(id(3), StorageId.FIRST, 1_000, false), WITNESS));
 
         assertRejected(
                 outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),

@@ -70,7 +70,7 @@ final class FakeVoterConfiguration implements VoterConfiguration {
     }
 
     LogStatus status() {
-        return new LogStatus(role, 1, Optional.empty(), 0, 0, 0);
+        return new LogStatus(role, 1, Optional.empty(), 0, 0, 0, false, false);
     }
 
     void replaceRoster(RosterUpdate next, UpdateCallback callback) {

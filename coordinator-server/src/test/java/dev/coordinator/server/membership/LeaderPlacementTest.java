@@ -46,7 +46,7 @@ class LeaderPlacementTest {
                 },
                 nodes.tracker(1),
                 () -> isDrained,
-                () -> new LogStatus(role, TERM, Optional.of(id(1)), 0, 0, 0),
+                () -> new LogStatus(role, TERM, Optional.of(id(1)), 0, 0, 0, false, false),
                 nodes.time);
         nodes.alsoTick = placement::tick;
         nodes.run(15);
@@ -92,9 +92,9 @@ class LeaderPlacementTest {
         return Stream.of(
                 info -> new NodeInfo(info.node(), StorageId.FIRST, info.lastLogIndex(), true),
                 info -> new NodeInfo(info.node(), StorageId.FIRST, info.lastLogIndex() - 101, false),
-                info -> info.with(new NodeProgress(Duration.ofHours(1), true)),
-                info -> info.with(new NodeProgress(Duration.ofSeconds(1), false)),
-                info -> info.with(new Succession(true, Optional.empty())));
+                info -> NodeInfos.with(info, new NodeProgress(Duration.ofHours(1), true)),
+                info -> NodeInfos.with(info, new NodeProgress(Duration.ofSeconds(1), false)),
+                info -> NodeInfos.with(info, new Succession(true, Optional.empty())));
     }
 
     @ParameterizedTest
@@ -177,7 +177,7 @@ class LeaderPlacementTest {
         LeaderPlacement placement = place(nodes);
         placement.prefer(site("ams", 1));
         nodes.changesOfInfo.put(
-                2, info -> info.with(new Succession(false, Optional.of(new LeaderChoice(id(1), TERM)))));
+                2, info -> NodeInfos.with(info, new Succession(false, Optional.of(new LeaderChoice(id(1), TERM)))));
 
         nodes.run(10);
         nodes.changesOfInfo.clear(); // The former leader restarts.
@@ -194,7 +194,7 @@ class LeaderPlacementTest {
         LinkedNodes nodes = new LinkedNodes("fra", "ams", "hel*");
         place(nodes).prefer(site("ams", 1));
         nodes.changesOfInfo.put(
-                2, info -> info.with(new Succession(false, Optional.of(new LeaderChoice(id(1), TERM - 1)))));
+                2, info -> NodeInfos.with(info, new Succession(false, Optional.of(new LeaderChoice(id(1), TERM - 1)))));
 
         nodes.run(6);
 

@@ -44,7 +44,7 @@ class LinkMatrixTest {
     @Test
     void slowResponsesOfANodeThatIsHeldUpDoNotExtendTheTimeout() {
         nodes.run(10);
-        nodes.changesOfInfo.put(3, info -> info.with(new NodeInfo.NodeProgress(Duration.ZERO, false)));
+        nodes.changesOfInfo.put(3, info -> NodeInfos.with(info, new NodeInfo.NodeProgress(Duration.ZERO, false)));
         nodes.owner(3).isPrompt = false;
 
         nodes.delay(2, 3, 700).run(20);

@@ -95,12 +95,13 @@ public final class LinkedNodes {
     }
 
     public LinkedNodes stall(int node) {
-        changesOfInfo.put(node, info -> info.with(new NodeInfo.NodeProgress(Duration.ZERO, true)));
+        changesOfInfo.put(node, info -> NodeInfos.with(info, new NodeInfo.NodeProgress(Duration.ZERO, true)));
         return this;
     }
 
     public LinkedNodes loseData(int node) {
-        changesOfInfo.put(node, info -> new NodeInfo(info.node(), new StorageId(77), 0, false).with(info.placement()));
+        changesOfInfo.put(
+                node, info -> NodeInfos.with(new NodeInfo(info.node(), new StorageId(77), 0, false), info.placement()));
         return this;
     }
 
@@ -125,10 +126,13 @@ public final class LinkedNodes {
     }
 
     private Optional<NodeInfo> infoOf(int node) {
-        NodeInfo info = new NodeInfo(id(node), StorageId.FIRST, committed, false)
-                .with(new NodeInfo.NodeProgress(Duration.ofHours(1), false))
-                .with(owner(node).placement)
-                .with(tracker(node).ownLinks());
+        NodeInfo info = NodeInfos.with(
+                NodeInfos.with(
+                        NodeInfos.with(
+                                new NodeInfo(id(node), StorageId.FIRST, committed, false),
+                                new NodeInfo.NodeProgress(Duration.ofHours(1), false)),
+                        owner(node).placement),
+                tracker(node).ownLinks());
         return NodeInfoProtocol.parse(NodeInfoProtocol.encode(
                 changesOfInfo.getOrDefault(node, UnaryOperator.identity()).apply(info)));
     }

@@ -166,16 +166,11 @@ final class ProgressRuleTest {
     @Test
     void drainedNodeIsTheLastResortAndNoReasonToStop() {
         NodeInfo.NodeProgress prompt = new NodeInfo.NodeProgress(Duration.ofHours(1), false);
-        NodeInfo drained = info("n2", true).with(prompt);
+        NodeInfo drained = NodeInfos.with(info("n2", true), prompt);
 
         assertThat(hold(StallCause.DISK, 33, true, 2, List.of(drained, HEALTHY.get(1))))
                 .containsOnly(new ProgressVerdict.Carry(), new ProgressVerdict.HandOver(HEALTHY.get(1)));
-        assertThat(hold(
-                        StallCause.DISK,
-                        600,
-                        true,
-                        2,
-                        List.of(drained, info("n3", true).with(prompt))))
+        assertThat(hold(StallCause.DISK, 600, true, 2, List.of(drained, NodeInfos.with(info("n3", true), prompt))))
                 .hasOnlyElementsOfType(ProgressVerdict.HandOver.class);
     }
 
@@ -317,7 +312,7 @@ final class ProgressRuleTest {
     }
 
     private static NodeInfo peer(String name, long promptSeconds) {
-        return info(name, false).with(new NodeInfo.NodeProgress(Duration.ofSeconds(promptSeconds), false));
+        return NodeInfos.with(info(name, false), new NodeInfo.NodeProgress(Duration.ofSeconds(promptSeconds), false));
     }
 
     private static NodeInfo info(String name, boolean draining) {
@@ -351,7 +346,9 @@ final class ProgressRuleTest {
                 Map<Integer, NodeInfo> reports = new TreeMap<>();
                 for (int node = 0; node < rules.size(); node++) {
                     if (!halted.contains(node)) {
-                        reports.put(node, infos.get(node).with(rules.get(node).progress()));
+                        reports.put(
+                                node,
+                                NodeInfos.with(infos.get(node), rules.get(node).progress()));
                     }
                 }
                 reports.keySet().forEach(node -> check(node, reports, duration));

@@ -8,6 +8,7 @@ import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.api.ImmediateLog;
 import dev.coordinator.server.api.text.UpgradeFindings;
 import dev.coordinator.server.cluster.NodeId;
@@ -252,7 +253,8 @@ final class UpgradeFinalizerTest {
                 List.of(),
                 0,
                 0,
-                new InstanceAttributes(true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0])),
+                new InstanceAttributes(
+                        true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]), 0, WorkFacts.NONE),
                 Command.ReportedEpoch.UNSPECIFIED,
                 false,
                 true);
@@ -327,8 +329,8 @@ final class UpgradeFinalizerTest {
             return runsOlderRelease
                     ? Optional.of((id + " " + StorageId.FIRST + " 1 ready rules=" + (NEWEST - 1))
                             .getBytes(StandardCharsets.UTF_8))
-                    : finalizer.map(own ->
-                            NodeInfoProtocol.encode(new NodeInfo(id, StorageId.FIRST, 1, false).with(own.progress())));
+                    : finalizer.map(own -> NodeInfoProtocol.encode(
+                            NodeInfos.with(new NodeInfo(id, StorageId.FIRST, 1, false), own.progress())));
         }
     }
 }

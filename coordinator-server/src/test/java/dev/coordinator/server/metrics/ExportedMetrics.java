@@ -172,7 +172,7 @@ final class ExportedMetrics {
                 false,
                 true);
         machine.apply(new EntryTimestamp(ClusterTime.ZERO, 0), List.of(checkIn), change -> {});
-        StateStatistics stateStatistics = new StateStatistics(1);
+        StateStatistics stateStatistics = new StateStatistics(1, (_, _) -> {});
         machine.addStatistics(Optional.empty(), 1, stateStatistics);
         return stateStatistics;
     }
@@ -187,7 +187,10 @@ final class ExportedMetrics {
                 1,
                 0,
                 1,
-                List.of());
+                0,
+                0,
+                List.of(),
+                Optional.empty());
     }
 
     /** Whether a label's value is the name of a constant of this enum. */

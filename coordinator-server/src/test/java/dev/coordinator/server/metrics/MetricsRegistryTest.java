@@ -128,7 +128,7 @@ final class MetricsRegistryTest {
     @Test
     void stateAndLogPositionAreReadAtScrapeTime() {
         metricsRegistry.registerGauges(() -> new LogPosition(true, true, 7, 30, 29, 28), () -> STATUS);
-        metricsRegistry.state().update(new StateStatistics(0), new ClusterTime(12_500));
+        metricsRegistry.state().update(new StateStatistics(0, (_, _) -> {}), new ClusterTime(12_500));
 
         assertThat(page())
                 .contains("coordinator_pools{state=\"held\"} 0.0")
@@ -199,7 +199,7 @@ final class MetricsRegistryTest {
         for (String pool : List.of("a", "b", "c")) {
             machine.apply(new EntryTimestamp(ClusterTime.ZERO, 0), List.of(checkIn(pool)), change -> {});
         }
-        StateStatistics stateStatistics = new StateStatistics(max);
+        StateStatistics stateStatistics = new StateStatistics(max, (_, _) -> {});
         machine.addStatistics(Optional.empty(), 10, stateStatistics);
         return stateStatistics;
     }
@@ -243,6 +243,9 @@ final class MetricsRegistryTest {
                 1,
                 0,
                 vacantForMillis,
-                List.of());
+                0,
+                0,
+                List.of(),
+                Optional.empty());
     }
 }

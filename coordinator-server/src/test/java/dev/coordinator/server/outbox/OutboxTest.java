@@ -204,7 +204,6 @@ final class OutboxTest {
                 Optional.empty(),
                 0,
                 0,
-                0,
                 List.of());
     }
 }

@@ -136,13 +136,15 @@ final class DataDirectoryTest {
 
     @Test
     void folderOfAJoiningNodeHasItsOwnStorageId() throws IOException {
-        DataDirectory.join(root, "c1", NODE, new StorageId(4711));
+        DataDirectory.join(root, "c1", NODE, new StorageId(4711), Map.of());
 
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
             assertThat(held.storageId()).isEqualTo(new StorageId(4711));
         }
         assertRejected(
-                () -> DataDirectory.join(root, "c1", NODE, new StorageId(2)), DirectoryProblem.NOT_EMPTY, "identity");
+                () -> DataDirectory.join(root, "c1", NODE, new StorageId(2), Map.of()),
+                DirectoryProblem.NOT_EMPTY,
+                "identity");
     }
 
     @Test

@@ -407,6 +407,7 @@ final class PeerTlsTest {
                         Optional.of(new ConfiguredFile("raft.tls.ca", folder.resolve("ca.crt"))),
                         ClientAuth.REQUIRED,
                         role),
+                Optional.empty(),
                 time);
     }
 }

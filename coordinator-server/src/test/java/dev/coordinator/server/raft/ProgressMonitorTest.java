@@ -9,6 +9,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.NodeInfos;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.membership.ProgressRule.StallCause;
 import dev.coordinator.testing.ManualTime;
@@ -131,8 +132,9 @@ final class ProgressMonitorTest {
         @Override
         public void poll(ClusterMember peer, Duration timeout, Consumer<NodeInfo> callback) {
             if (!ended.contains(peer.id())) {
-                callback.accept(new NodeInfo(peer.id(), peer.storageId(), lagging.contains(peer.id()) ? 0 : 1, false)
-                        .with(new NodeInfo.NodeProgress(Duration.ofHours(1), false)));
+                callback.accept(NodeInfos.with(
+                        new NodeInfo(peer.id(), peer.storageId(), lagging.contains(peer.id()) ? 0 : 1, false),
+                        new NodeInfo.NodeProgress(Duration.ofHours(1), false)));
             }
         }
 

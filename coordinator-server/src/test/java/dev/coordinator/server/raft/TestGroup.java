@@ -76,7 +76,7 @@ final class TestGroup implements AutoCloseable {
     static TestGroup beginningWith(Path root, InitialSnapshot state, String... names) throws IOException {
         TestGroup group = named(root, 1_000, names);
         for (NodeId node : group.members.keySet()) {
-            state.bootstrap(group.settings(node));
+            state.bootstrap(group.settings(node), Optional.empty(), Map.of());
         }
         return group;
     }
@@ -118,7 +118,7 @@ final class TestGroup implements AutoCloseable {
     /** Creates the folder of a joining node without starting it; the test decides who is a member. */
     StorageId makeJoining(NodeId node) throws IOException {
         StorageId folder = StorageId.random(new SplittableRandom(node.hashCode()));
-        DataDirectory.join(folder(node), clusterId, node, folder);
+        DataDirectory.join(folder(node), clusterId, node, folder, Map.of());
         return folder;
     }
 

@@ -13,6 +13,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.TestCommands;
 import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
@@ -185,7 +186,7 @@ final class AnnouncementTest {
 
     /** Its successor doesn't respond to the first call. */
     private void release(int pool) {
-        leader.submit(new Command.Leave(pool(pool), new InstanceId("a"), new IncarnationId(1), 2));
+        leader.submit(TestCommands.leave(pool(pool), new InstanceId("a"), new IncarnationId(1), 2));
         leader.pass((int) HeldHandovers.RESPONSE_TIME.toMillis());
         leader.peers.broadcasts.clear();
     }

@@ -10,6 +10,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
@@ -162,8 +163,8 @@ final class CommandPipelineTest {
         pipelineFixture.fillWindow();
         int size = CommandQueue.MAX_BATCH_BYTES / 4;
         for (int i = 0; i < 9; i++) {
-            pipelineFixture.submit(
-                    withAttributes(new InstanceAttributes(true, "", 0, "", new TreeMap<>(), Info.of(new byte[size]))));
+            pipelineFixture.submit(withAttributes(new InstanceAttributes(
+                    true, "", 0, "", new TreeMap<>(), Info.of(new byte[size]), 0, WorkFacts.NONE)));
         }
 
         pipelineFixture.log.commitAll(pipelineFixture.replica);
@@ -541,7 +542,7 @@ final class CommandPipelineTest {
         for (InstanceAttributes instanceAttributes : List.of(
                 InstanceAttributes.DEFAULT.withAddress("\uDE00"),
                 InstanceAttributes.DEFAULT.withElectable(false, "a\uD83Db"),
-                new InstanceAttributes(true, "", 0, "", labels, Info.NONE))) {
+                new InstanceAttributes(true, "", 0, "", labels, Info.NONE, 0, WorkFacts.NONE))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> pipelineFixture.submit(withAttributes(instanceAttributes)))
                     .withMessageContaining("a lone surrogate");

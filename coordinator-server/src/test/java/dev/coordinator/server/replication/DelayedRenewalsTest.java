@@ -10,6 +10,7 @@ import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.TestCommands;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
@@ -169,13 +170,13 @@ final class DelayedRenewalsTest {
             leader.log.commitAll(leader.replica);
         }
         leader.pass(4_000);
-        leader.submit(new Command.Leave(new PoolName("other"), new InstanceId("a"), IncarnationId.BARE, 0));
+        leader.submit(TestCommands.leave(new PoolName("other"), new InstanceId("a"), IncarnationId.BARE, 0));
         leader.pass((int) HeldHandovers.RESPONSE_TIME.toMillis());
         submit(leader, ROUTINE);
         leader.log.commit(leader.replica);
         assertThat(commands()).isEmpty();
 
-        leader.submit(new Command.Leave(new PoolName("orders"), new InstanceId("a"), IncarnationId.BARE, 0));
+        leader.submit(TestCommands.leave(new PoolName("orders"), new InstanceId("a"), IncarnationId.BARE, 0));
         leader.log.commitAll(leader.replica); // It takes the first renewal along.
         leader.pass((int) HeldHandovers.RESPONSE_TIME.toMillis());
         submit(leader, ROUTINE);
@@ -246,7 +247,7 @@ final class DelayedRenewalsTest {
         leader.submit(PipelineFixture.checkIn("orders", "a"));
         leader.submit(PipelineFixture.checkIn("orders", "b"));
         leader.log.commitAll(leader.replica);
-        leader.submit(new Command.Leave(new PoolName("orders"), new InstanceId("a"), IncarnationId.BARE, 0));
+        leader.submit(TestCommands.leave(new PoolName("orders"), new InstanceId("a"), IncarnationId.BARE, 0));
 
         submitLongPoll(leader, "b");
         assertThat(commands()).containsExactly(2);
@@ -281,7 +282,6 @@ final class DelayedRenewalsTest {
                 Trigger.NONE,
                 Optional.empty(),
                 Optional.of(new InstanceId("b")),
-                0,
                 0,
                 0,
                 List.of());

@@ -49,12 +49,13 @@ public final class FakeLog implements ReplicatedLog {
 
     /** From now on this node follows {@code leader}. */
     public synchronized void follows(String leader, long term) {
-        status = new LogStatus(LogStatus.RaftRole.FOLLOWER, term, Optional.of(new NodeId(leader)), 0, 0, 0);
+        status = new LogStatus(
+                LogStatus.RaftRole.FOLLOWER, term, Optional.of(new NodeId(leader)), 0, 0, 0, false, false);
     }
 
     /** From now on this node has this role, without a known leader unless it leads itself. */
     public synchronized void is(LogStatus.RaftRole role) {
-        status = new LogStatus(role, 1, Optional.empty(), 0, 0, 0);
+        status = new LogStatus(role, 1, Optional.empty(), 0, 0, 0, false, false);
     }
 
     public synchronized int waiting() {

@@ -16,6 +16,7 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.Role;
+import dev.coordinator.lease.TestCommands;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
@@ -60,7 +61,8 @@ final class HeldHandoversTest {
 
     @Test
     void reportOfACrashIsOneCommit() {
-        assertOneCommit(new Command.Leave(new PoolName("p"), new InstanceId("a"), PROCESS, ++seq, true));
+        assertOneCommit(
+                new Command.Leave(new PoolName("p"), new InstanceId("a"), PROCESS, ++seq, true, Optional.empty()));
     }
 
     @Test
@@ -149,8 +151,8 @@ final class HeldHandoversTest {
     @Test
     void commandsThatEndNoLeaseAreNotHeld() {
         for (Command command : List.of(
-                new Command.Leave(new PoolName("p"), new InstanceId("a"), PROCESS, 1),
-                new Command.Leave(new PoolName("p"), new InstanceId("a"), new IncarnationId(2), ++seq),
+                TestCommands.leave(new PoolName("p"), new InstanceId("a"), PROCESS, 1),
+                TestCommands.leave(new PoolName("p"), new InstanceId("a"), new IncarnationId(2), ++seq),
                 new Command.Renewal(primary.renewalHandle(), ++seq, claimed(0)),
                 new Command.Renewal(new RenewalHandle(999), ++seq, ReportedEpoch.NONE),
                 report("p", "a", InstanceAttributes.DEFAULT, claimed(1), true),
@@ -491,7 +493,7 @@ final class HeldHandoversTest {
     }
 
     private Command leave(String pool, String instance) {
-        return new Command.Leave(new PoolName(pool), new InstanceId(instance), PROCESS, ++seq);
+        return TestCommands.leave(new PoolName(pool), new InstanceId(instance), PROCESS, ++seq);
     }
 
     private Command checkIn(String pool, String instance) {

@@ -7,6 +7,7 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class LongResponsesTest {
 
     private static final InstanceAttributes LARGEST_LABELS =
-            new InstanceAttributes(true, "", 0, "", largestLabels(), Info.NONE);
+            new InstanceAttributes(true, "", 0, "", largestLabels(), Info.NONE, 0, WorkFacts.NONE);
 
     private final PipelineFixture leader = PipelineFixture.leading();
     private final PipelineFixture follower = PipelineFixture.following();

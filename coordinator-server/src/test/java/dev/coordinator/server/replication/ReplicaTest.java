@@ -13,6 +13,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.TestCommands;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import dev.coordinator.server.replication.codec.DecodingException;
@@ -148,7 +149,7 @@ final class ReplicaTest {
             case 4, 5, 6, 7 ->
                 new Command.Renewal(new RenewalHandle(random.nextInt(20)), random.nextInt(300), reportedEpoch);
             case 8 ->
-                random.nextBoolean() ? new Command.Barrier() : new Command.Leave(pool, instance, incarnation, 150);
+                random.nextBoolean() ? new Command.Barrier() : TestCommands.leave(pool, instance, incarnation, 150);
             default -> new RandomValues(random.nextLong()).command();
         };
     }

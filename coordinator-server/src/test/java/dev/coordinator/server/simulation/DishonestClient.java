@@ -7,6 +7,7 @@ import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.TestCommands;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,7 @@ final class DishonestClient extends SimulatedClient {
         if (random().percent(4)) {
             submit(
                     seq,
-                    new Command.Leave(
+                    TestCommands.leave(
                             new PoolName(pool()), new InstanceId(instance().id()), incarnation, seq));
         }
         submit(

@@ -18,6 +18,7 @@ import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RoleReason;
 import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.lease.TestCommands;
 import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.v1.WorkReport;
@@ -196,7 +197,9 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     void reportDeath() {
         context().runNarrative().add(pool(), () -> this + " is reported dead by its agent");
         InstanceId id = new InstanceId(instance().id());
-        submit(Long.MAX_VALUE, new Command.Leave(new PoolName(pool()), id, incarnation, Long.MAX_VALUE, true));
+        submit(
+                Long.MAX_VALUE,
+                new Command.Leave(new PoolName(pool()), id, incarnation, Long.MAX_VALUE, true, Optional.empty()));
     }
 
     /** Runs the task when its membership has ended in order. */
@@ -246,7 +249,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         Optional<WorkFacts.TermFailure> failure = failure(request.work());
         return failure.isEmpty() || rules.isAtLeast(RulesVersion.V10)
                 ? new Command.Leave(pool, id, incarnation, request.seq(), false, failure)
-                : new Command.Leave(pool, id, incarnation, request.seq(), rules.isAtLeast(RulesVersion.V4));
+                : new Command.Leave(
+                        pool, id, incarnation, request.seq(), rules.isAtLeast(RulesVersion.V4), Optional.empty());
     }
 
     @Override
@@ -280,19 +284,20 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
                                 .toList()));
         submit(
                 request.seq(),
-                new Command.CheckIn(
-                                pool,
-                                id,
-                                incarnation,
-                                predecessors,
-                                request.nonce(),
-                                request.seq(),
-                                instanceAttributes,
-                                reportedEpoch,
-                                request.release(),
-                                true)
-                        .withWrite(unanswered)
-                        .withJobs(jobReport(request.seq())));
+                TestCommands.withJobs(
+                        new Command.CheckIn(
+                                        pool,
+                                        id,
+                                        incarnation,
+                                        predecessors,
+                                        request.nonce(),
+                                        request.seq(),
+                                        instanceAttributes,
+                                        reportedEpoch,
+                                        request.release(),
+                                        true)
+                                .withWrite(unanswered),
+                        jobReport(request.seq())));
     }
 
     private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {

@@ -9,10 +9,12 @@ import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.RosterHistory;
+import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
+import dev.coordinator.server.signing.KeyRing;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -228,7 +230,8 @@ final class ReferenceLog {
     static byte[] bytes(StateSnapshot snapshot) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            SnapshotCodec.write(new ReplicaSnapshot(snapshot, RosterHistory.NONE), bytes);
+            SnapshotCodec.write(
+                    new ReplicaSnapshot(snapshot, RosterHistory.NONE, OutboxSnapshot.NONE, KeyRing.NONE), bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -95,7 +95,8 @@ final class SimulatedRaft implements ReplicatedLog {
         if (!isLeader && leader.isPresent()) {
             role = LogStatus.RaftRole.FOLLOWER;
         }
-        return new LogStatus(role, disk.term(), leader.map(SimulatedNode::id), applied, committed, disk.last());
+        return new LogStatus(
+                role, disk.term(), leader.map(SimulatedNode::id), applied, committed, disk.last(), false, false);
     }
 
     @Override

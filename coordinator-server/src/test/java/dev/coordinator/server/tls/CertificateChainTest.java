@@ -168,6 +168,7 @@ final class CertificateChainTest {
                                 .filter(file -> !trusted.isEmpty()),
                         NodeConfiguration.ClientAuth.NONE,
                         Optional.of(CertificateRoles.RAFT_PEER).filter(role -> !trusted.isEmpty())),
+                Optional.empty(),
                 new ManualTime());
     }
 }

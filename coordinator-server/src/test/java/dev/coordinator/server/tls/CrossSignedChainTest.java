@@ -111,6 +111,7 @@ final class CrossSignedChainTest {
                         Optional.empty(),
                         ClientAuth.NONE,
                         Optional.empty()),
+                Optional.empty(),
                 new ManualTime());
     }
 }

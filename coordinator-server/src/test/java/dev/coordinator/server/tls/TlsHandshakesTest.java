@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,7 +71,7 @@ final class TlsHandshakesTest {
     void listen() throws Exception {
         authority.writeTo(folder, "ca.crt");
         authority.node("n1").writeTo(folder, "n1");
-        tls = ListenerTls.open(ListenerTlsTest.sources(folder), time);
+        tls = ListenerTls.open(ListenerTlsTest.sources(folder), Optional.empty(), time);
         client = newClient();
         listener = new ServerBootstrap()
                 .group(handshakes.group(), loops.group())

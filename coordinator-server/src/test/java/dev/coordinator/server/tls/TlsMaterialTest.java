@@ -84,7 +84,8 @@ final class TlsMaterialTest {
                         .filter(each -> order.indexOf(each.charAt(0)) >= 0)
                         .map(each -> each.substring(2))
                         .toList());
-        assertThat(ListenerTls.open(sources(), new ManualTime()).serverContext(List.of()))
+        assertThat(ListenerTls.open(sources(), Optional.empty(), new ManualTime())
+                        .serverContext(List.of()))
                 .isNotNull();
     }
 

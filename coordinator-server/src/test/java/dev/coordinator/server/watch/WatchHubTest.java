@@ -330,7 +330,6 @@ final class WatchHubTest {
                                 Optional.empty(),
                                 0,
                                 0,
-                                0,
                                 List.of()))
                         .toList());
     }

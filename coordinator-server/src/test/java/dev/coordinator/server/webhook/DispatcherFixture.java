@@ -143,7 +143,6 @@ final class DispatcherFixture implements WebhookTransport, DeliveryMetrics, Payl
                 Optional.empty(),
                 0,
                 0,
-                0,
                 List.of());
     }
 

@@ -15,6 +15,7 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.testing.ForwardingTime;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.time.Time;
@@ -124,7 +125,9 @@ final class SimulatedCycleCluster implements CycleCluster {
                 request.getPriority(),
                 "",
                 new TreeMap<>(),
-                InstanceAttributes.Info.NONE);
+                InstanceAttributes.Info.NONE,
+                0,
+                WorkFacts.NONE);
         return new Command.CheckIn(
                 POOL,
                 InstanceId.of(request.getInstanceId()),

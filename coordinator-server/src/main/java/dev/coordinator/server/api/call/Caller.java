@@ -33,7 +33,7 @@ import javax.net.ssl.SSLSession;
 public final class Caller {
 
     private static final CallOrigin UNKNOWN_ORIGIN =
-            new CallOrigin("an unknown address", false, PresentedCertificate.NONE);
+            new CallOrigin("an unknown address", false, PresentedCertificate.NONE, Patience.NONE);
 
     /** Caller of the current call. */
     public static final Context.Key<Caller> KEY =
@@ -131,10 +131,6 @@ public final class Caller {
      */
     public record CallOrigin(String address, boolean byHttp, PresentedCertificate certificate, Patience patience) {
 
-        CallOrigin(String address, boolean byHttp, PresentedCertificate certificate) {
-            this(address, byHttp, certificate, Patience.NONE);
-        }
-
         private static final Attributes.Key<Caller> UNAUTHENTICATED_CALLER = Attributes.Key.create("unknown-caller");
 
         /**
@@ -152,7 +148,7 @@ public final class Caller {
                 CallOrigin secured = remote == null ? null : SECURED.remove(remote);
                 CallOrigin callOrigin = secured != null
                         ? secured
-                        : new CallOrigin(RemoteAddress.of(remote), false, PresentedCertificate.NONE);
+                        : new CallOrigin(RemoteAddress.of(remote), false, PresentedCertificate.NONE, Patience.NONE);
                 return attributes.toBuilder()
                         .set(UNAUTHENTICATED_CALLER, new Caller(callOrigin, Optional.empty()))
                         .build();

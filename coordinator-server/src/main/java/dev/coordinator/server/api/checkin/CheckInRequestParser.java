@@ -13,6 +13,7 @@ import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.StatedLease;
@@ -150,7 +151,8 @@ public record CheckInRequestParser(boolean mayCreatePool, LimitMeter meter) {
                 mayCreatePool,
                 write(request),
                 0,
-                request.hasJobReport() ? JobReportParser.parse(request.getJobReport()) : ReportedJobs.NONE);
+                request.hasJobReport() ? JobReportParser.parse(request.getJobReport()) : ReportedJobs.NONE,
+                PoolShare.NO_ACCOUNT);
     }
 
     /** An invalid write must not fail its check-in, so {@code CommandScreen} validates it. */

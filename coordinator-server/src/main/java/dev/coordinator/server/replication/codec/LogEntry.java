@@ -24,12 +24,7 @@ public record LogEntry(
 
     /** An entry with commands only, like most. */
     public LogEntry(EntryTimestamp entryTimestamp, List<Command> commands) {
-        this(entryTimestamp, commands, Optional.empty());
-    }
-
-    /** An entry without updates of deliveries or keys. */
-    public LogEntry(EntryTimestamp entryTimestamp, List<Command> commands, Optional<RosterUpdate> roster) {
-        this(entryTimestamp, commands, roster, DeliveryProgressUpdate.NONE, Optional.empty());
+        this(entryTimestamp, commands, Optional.empty(), DeliveryProgressUpdate.NONE, Optional.empty());
     }
 
     public LogEntry {

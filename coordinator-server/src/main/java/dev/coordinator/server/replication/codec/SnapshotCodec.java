@@ -62,7 +62,7 @@ public final class SnapshotCodec {
      * @param progress receives the number of pools written, after each pool
      */
     public static void write(StateSnapshot state, OutputStream out, IntConsumer progress) throws IOException {
-        write(new ReplicaSnapshot(state, RosterHistory.NONE), out, progress);
+        write(new ReplicaSnapshot(state, RosterHistory.NONE, OutboxSnapshot.NONE, KeyRing.NONE), out, progress);
     }
 
     private static void write(ReplicaSnapshot replicaSnapshot, OutputStream out, IntConsumer progress)
@@ -278,11 +278,5 @@ public final class SnapshotCodec {
      * Content of a node's snapshot: the pools, the nodes, the webhook events that are not delivered yet, and the public
      * keys.
      */
-    public record ReplicaSnapshot(StateSnapshot state, RosterHistory nodes, OutboxSnapshot outbox, KeyRing keys) {
-
-        /** Snapshot of a cluster without webhooks and keys. */
-        public ReplicaSnapshot(StateSnapshot state, RosterHistory nodes) {
-            this(state, nodes, OutboxSnapshot.NONE, KeyRing.NONE);
-        }
-    }
+    public record ReplicaSnapshot(StateSnapshot state, RosterHistory nodes, OutboxSnapshot outbox, KeyRing keys) {}
 }

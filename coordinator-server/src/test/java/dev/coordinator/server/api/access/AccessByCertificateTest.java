@@ -61,6 +61,7 @@ final class AccessByCertificateTest {
                         Optional.of(new ConfiguredFile("api.tls.client_ca", folder.resolve("ca.crt"))),
                         ClientAuth.OPTIONAL,
                         Optional.empty()),
+                Optional.empty(),
                 new ManualTime());
         guarded = new AccessControlledNode(
                 folder,

@@ -171,7 +171,6 @@ final class HttpLongPollTest {
                 Optional.of(new InstanceId("b")),
                 0,
                 0,
-                0,
                 List.of());
 
         node.changes.announced(1_000, List.of(designation));

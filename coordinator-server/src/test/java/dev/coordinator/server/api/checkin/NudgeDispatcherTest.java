@@ -121,6 +121,6 @@ final class NudgeDispatcherTest {
 
     private static Change change(
             ChangeKind kind, ChangeCause cause, Optional<InstanceId> from, Optional<InstanceId> to) {
-        return new Change(ORDERS, kind, new Trigger(cause, Requester.NONE, 0), from, to, 7, 0, 0, List.of());
+        return new Change(ORDERS, kind, new Trigger(cause, Requester.NONE, 0), from, to, 7, 0, List.of());
     }
 }

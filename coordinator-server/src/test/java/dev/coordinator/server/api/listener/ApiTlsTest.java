@@ -386,8 +386,8 @@ final class ApiTlsTest {
                 Optional.of(folder.resolve("n1.crt")),
                 Optional.of(folder.resolve("n1.key")),
                 Optional.of(folder.resolve("other.crt")));
-        node.nodes.certificates =
-                List.of(ListenerTls.open(TlsFiles.of(files).orElseThrow(), time).status());
+        node.nodes.certificates = List.of(ListenerTls.open(TlsFiles.of(files).orElseThrow(), Optional.empty(), time)
+                .status());
 
         assertThat(status(node, "localhost", trusting("ca.crt")).getFindingsList())
                 .filteredOn(finding -> finding.getCheck().equals("certificates"))
@@ -448,6 +448,7 @@ final class ApiTlsTest {
                                 : Optional.of(new ConfiguredFile("api.tls.client_ca", folder.resolve("ca.crt"))),
                         clients,
                         Optional.empty()),
+                Optional.empty(),
                 time);
     }
 

@@ -59,7 +59,7 @@ final class SilentConnectionPingerTest {
                 Optional.empty(),
                 ClientAuth.NONE,
                 Optional.empty());
-        try (TestNode node = TestNode.withTls(ListenerTls.open(files, new ManualTime()));
+        try (TestNode node = TestNode.withTls(ListenerTls.open(files, Optional.empty(), new ManualTime()));
                 SSLSocket socket = (SSLSocket) ClientTls.trusting(authority.writeTo(folder, "ca.crt"))
                         .context()
                         .getSocketFactory()

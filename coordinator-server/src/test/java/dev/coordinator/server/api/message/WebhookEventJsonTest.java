@@ -32,7 +32,6 @@ final class WebhookEventJsonTest {
                     Optional.empty(),
                     0,
                     0,
-                    0,
                     List.of()));
 
     private final WebhookEventJson bodies = new WebhookEventJson("c1", Set.of("chat"));

@@ -176,7 +176,7 @@ final class IdlePoolsTest {
     }
 
     private StateStatistics statistics() {
-        StateStatistics statistics = new StateStatistics(0);
+        StateStatistics statistics = new StateStatistics(0, (_, _) -> {});
         addPools(statistics);
         return statistics;
     }

@@ -14,6 +14,7 @@ import dev.coordinator.server.api.cluster.ActivityLog;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.NodeInfos;
 import dev.coordinator.v1.ActivityPeriod;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
@@ -408,8 +409,8 @@ final class OverviewTest {
 
     private static List<String> reportsWith(String report) throws IOException {
         try (TestNode fresh = TestNode.start()) {
-            fresh.nodes.listening =
-                    Optional.of(new NodeInfo(new NodeId("n2"), StorageId.FIRST, 1, false).withReport(report));
+            fresh.nodes.listening = Optional.of(
+                    NodeInfos.withReport(new NodeInfo(new NodeId("n2"), StorageId.FIRST, 1, false), report));
             fresh.cluster().status(StatusRequest.getDefaultInstance()); // Asks the other nodes.
             fresh.server.report();
             return OverviewServiceGrpc.newBlockingStub(fresh.channel())

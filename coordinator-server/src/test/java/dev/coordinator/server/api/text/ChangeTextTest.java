@@ -128,6 +128,7 @@ final class ChangeTextTest {
                 vacant,
                 silent,
                 scheduled,
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 }

@@ -27,7 +27,10 @@ final class ChangeLoggerTest {
             7,
             0,
             12,
-            List.of());
+            0,
+            0,
+            List.of(),
+            Optional.empty());
 
     private final List<Change> passedOn = new ArrayList<>();
     private final ChangeListener next = new ChangeListener() {
@@ -68,7 +71,6 @@ final class ChangeLoggerTest {
                 Optional.of(new InstanceId("b")),
                 7,
                 0,
-                0,
                 List.of());
 
         assertThat(ChangeLogger.line(9, drain))
@@ -85,7 +87,6 @@ final class ChangeLoggerTest {
                 Optional.of(new InstanceId("a")),
                 Optional.empty(),
                 7,
-                0,
                 0,
                 List.of());
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.command.ServerExitStatus;
@@ -107,22 +108,27 @@ final class RecoverTest {
     /** Data directory of node a, which was joining and has received the snapshot of b, the only voter. */
     private void joining() throws Exception {
         begin(B, folder.resolve("b"), Map.of(B, new HostPort("127.0.0.1", 7411)));
-        DataDirectory.join(folder.resolve("data"), "c1", A, new StorageId(77));
+        DataDirectory.join(folder.resolve("data"), "c1", A, new StorageId(77), Map.of());
         Files.move(folder.resolve("b/snapshot"), folder.resolve("data/snapshot"));
     }
 
     private static void begin(NodeId node, Path data, Map<NodeId, HostPort> members) throws Exception {
         new InitialSnapshot(5, out -> SnapshotCodec.write(new LeaseStateMachine().snapshot(), out))
-                .bootstrap(new RaftNodeConfig(
-                        "c1",
-                        node,
-                        data,
-                        new HostPort("127.0.0.1", 7401),
-                        members,
+                .bootstrap(
+                        new RaftNodeConfig(
+                                "c1",
+                                node,
+                                data,
+                                new HostPort("127.0.0.1", 7401),
+                                members,
+                                Optional.empty(),
+                                Duration.ofSeconds(1),
+                                Duration.ofMinutes(10),
+                                1_000_000,
+                                NodePlacement.NONE,
+                                false),
                         Optional.empty(),
-                        Duration.ofSeconds(1),
-                        Duration.ofMinutes(10),
-                        1_000_000));
+                        Map.of());
     }
 
     private int recover(String... arguments) throws Exception {

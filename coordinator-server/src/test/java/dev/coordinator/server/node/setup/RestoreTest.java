@@ -14,11 +14,13 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.Recovery;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
@@ -133,8 +135,8 @@ final class RestoreTest {
     /** Returns a backup of a restored cluster, whose only pool has these checkpoints. */
     private LoadedBackup backupOfRestored(Map<String, String> values) throws IOException {
         LeaseStateMachine machine = LeaseStateMachine.from(restore(stored, ID_CREATED));
-        InstanceAttributes attributes =
-                new InstanceAttributes(true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]));
+        InstanceAttributes attributes = new InstanceAttributes(
+                true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]), 0, WorkFacts.NONE);
         Command checkIn = new Command.CheckIn(
                 new PoolName("bills"),
                 InstanceId.of("a"),
@@ -148,7 +150,8 @@ final class RestoreTest {
                 true,
                 Optional.empty(),
                 0,
-                ReportedJobs.NONE);
+                ReportedJobs.NONE,
+                PoolShare.NO_ACCOUNT);
         machine.apply(new EntryTimestamp(new ClusterTime(2_000), ID_CREATED), List.of(checkIn), change -> {});
         PoolSnapshot pool = machine.snapshot().pools().get(0);
         StateSnapshot state = machine.snapshot()

@@ -8,6 +8,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.NodeInfos;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +19,7 @@ class NodeInfoProtocolTest {
 
     @Test
     void carriesSiteAndWitness() {
-        NodeInfo info = PLAIN.with(new NodePlacement(SiteName.parse("hel"), true));
+        NodeInfo info = NodeInfos.with(PLAIN, new NodePlacement(SiteName.parse("hel"), true));
 
         assertThat(NodeInfoProtocol.parse(NodeInfoProtocol.encode(info))).contains(info);
     }

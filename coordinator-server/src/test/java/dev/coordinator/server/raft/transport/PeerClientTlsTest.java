@@ -101,6 +101,7 @@ final class PeerClientTlsTest {
                         Optional.of(new ConfiguredFile("raft.tls.ca", folder.resolve("ca.crt"))),
                         ClientAuth.REQUIRED,
                         Optional.of(CertificateRoles.RAFT_PEER)),
+                Optional.empty(),
                 time);
     }
 

@@ -199,6 +199,7 @@ final class PeerHandshakeTest {
                         Optional.of(new ConfiguredFile("raft.tls.ca", folder.resolve("ca.crt"))),
                         ClientAuth.REQUIRED,
                         Optional.of(CertificateRoles.RAFT_PEER)),
+                Optional.empty(),
                 time);
     }
 }

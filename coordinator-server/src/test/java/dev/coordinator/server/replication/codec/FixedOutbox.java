@@ -47,7 +47,10 @@ final class FixedOutbox {
                 8,
                 FixedValues.WALL + 1,
                 1_500,
-                List.of());
+                0,
+                0,
+                List.of(),
+                Optional.empty());
         Change vacated = new Change(
                 FixedValues.POOL,
                 ChangeKind.VACATED,
@@ -56,7 +59,6 @@ final class FixedOutbox {
                 Optional.empty(),
                 7,
                 FixedValues.WALL,
-                0,
                 List.of());
         return new ReplicaSnapshot(
                 empty,

@@ -55,6 +55,8 @@ import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.lease.Suspension;
+import dev.coordinator.lease.TestCommands;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -65,8 +67,11 @@ import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.outbox.DeliveryProgressUpdate;
+import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
+import dev.coordinator.server.signing.KeyRing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +94,7 @@ final class FixedValues {
     private static final IncarnationId DEAD = new IncarnationId(-2);
     private static final Requester REQUESTER = new Requester("ops", "größeres Update");
     private static final InstanceAttributes ATTRIBUTES = new InstanceAttributes(
-            true, "", -3, "10.0.0.1:80", labels(), Info.of("{}".getBytes(StandardCharsets.UTF_8)));
+            true, "", -3, "10.0.0.1:80", labels(), Info.of("{}".getBytes(StandardCharsets.UTF_8)), 0, WorkFacts.NONE);
     private static final IncarnationInfo OWNER = new IncarnationInfo(RUN, "10.0.0.1:80");
     private static final IncarnationInfo OTHER = new IncarnationInfo(DEAD, "10.0.0.2:80");
     static final Trigger TRIGGER = new Trigger(ChangeCause.EXPIRED, REQUESTER, 4);
@@ -144,7 +149,7 @@ final class FixedValues {
                         new Command.Renewal(new RenewalHandle(99), 3, ReportedEpoch.UNSPECIFIED),
                         bare,
                         new Command.Barrier(),
-                        new Command.Leave(POOL, C, RUN, 9),
+                        TestCommands.leave(POOL, C, RUN, 9),
                         operate(new Operation.Switchover(Optional.of(B))),
                         operate(new Operation.Switchover(Optional.empty())),
                         operate(new Operation.Failover(Optional.of(B), true)),
@@ -163,7 +168,9 @@ final class FixedValues {
                         operate(new Operation.Schedule(Optional.of(B), WALL + 60_000)),
                         operate(new Operation.Schedule(Optional.empty(), WALL + 60_000)),
                         operate(new Operation.Unschedule())),
-                Optional.of(RosterUpdate.first(ROSTER)));
+                Optional.of(RosterUpdate.first(ROSTER)),
+                DeliveryProgressUpdate.NONE,
+                Optional.empty());
     }
 
     private static final NodeChange ADDED = new NodeChange(
@@ -196,7 +203,7 @@ final class FixedValues {
 
     /** A pool in each lease state, the first with every field set, and two nodes. */
     static ReplicaSnapshot everySnapshot() {
-        return new ReplicaSnapshot(everyState(), RosterHistory.of(ROSTER));
+        return new ReplicaSnapshot(everyState(), RosterHistory.of(ROSTER), OutboxSnapshot.NONE, KeyRing.NONE);
     }
 
     /** Activation of the newest rules. */
@@ -240,7 +247,8 @@ final class FixedValues {
                 73,
                 5_800,
                 0,
-                List.of());
+                List.of(),
+                Optional.empty());
         LeaseGrant leaseGrant = new LeaseGrant(A, RUN, new LeaseEpoch(7), new ClusterTime(1_000), WALL + 1);
         PoolSnapshot pool = new PoolSnapshot(
                 POOL,
@@ -271,7 +279,7 @@ final class FixedValues {
                 List.of(),
                 ClusterPolicy.NONE,
                 List.of(pool));
-        return new ReplicaSnapshot(state, RosterHistory.NONE);
+        return new ReplicaSnapshot(state, RosterHistory.NONE, OutboxSnapshot.NONE, KeyRing.NONE);
     }
 
     /** A roster change requested by an operator. */
@@ -279,7 +287,9 @@ final class FixedValues {
         return new LogEntry(
                 new EntryTimestamp(new ClusterTime(6_000), WALL + 5),
                 List.of(),
-                Optional.of(new RosterUpdate(ROSTER, Optional.of(ADDED))));
+                Optional.of(new RosterUpdate(ROSTER, Optional.of(ADDED))),
+                DeliveryProgressUpdate.NONE,
+                Optional.empty());
     }
 
     /** A state with nothing but the nodes and the history of their changes. */
@@ -290,8 +300,9 @@ final class FixedValues {
         return new ReplicaSnapshot(
                 nothing(),
                 new RosterHistory(
-                        ROSTER,
-                        List.of(new RecordedChange(11, WALL, ADDED), new RecordedChange(12, WALL + 9, joined))));
+                        ROSTER, List.of(new RecordedChange(11, WALL, ADDED), new RecordedChange(12, WALL + 9, joined))),
+                OutboxSnapshot.NONE,
+                KeyRing.NONE);
     }
 
     /** A state without pools. */
@@ -397,9 +408,12 @@ final class FixedValues {
                 7,
                 WALL + 5,
                 12_000,
+                0,
+                0,
                 List.of(
                         new RankedCandidate(A, RankedCandidate.Verdict.CHOSEN),
-                        new RankedCandidate(B, RankedCandidate.Verdict.NOT_THE_TARGET)));
+                        new RankedCandidate(B, RankedCandidate.Verdict.NOT_THE_TARGET)),
+                Optional.empty());
     }
 
     private static Change settingsChanged() {
@@ -411,7 +425,6 @@ final class FixedValues {
                 Optional.empty(),
                 0,
                 WALL + 6,
-                0,
                 List.of());
     }
 

@@ -183,7 +183,8 @@ public final class RandomValues {
                 random.nextBoolean(),
                 maybe(() -> new CheckpointWrite(number(), labels())),
                 bool() ? 0 : positive() % 100_000,
-                bool() ? ReportedJobs.NONE : reportedJobs());
+                bool() ? ReportedJobs.NONE : reportedJobs(),
+                PoolShare.NO_ACCOUNT);
     }
 
     private Command leave() {
@@ -405,7 +406,8 @@ public final class RandomValues {
                 random.nextLong(),
                 random.nextLong(),
                 random.nextLong(),
-                list(Change.MAX_CANDIDATES, () -> new RankedCandidate(instance(), any(RankedCandidate.Verdict.class))));
+                list(Change.MAX_CANDIDATES, () -> new RankedCandidate(instance(), any(RankedCandidate.Verdict.class))),
+                Optional.empty());
     }
 
     private InstanceSnapshot instanceSnapshot() {
