@@ -490,8 +490,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} can't finalize its upgrade"
           description: >-
-            The week after the upgrade has passed, but the cluster still uses the old lease rules. A node has an older release, is
-            not reached, or has too small a heap. coordctl doctor names it.
+            The week after the upgrade has passed, but the cluster still uses the old lease rules. A node has an older release, or is
+            not reached. coordctl doctor names it.
 
       - alert: CoordinatorIssuerFailing
         expr: coordinator_issuers_failing > 0

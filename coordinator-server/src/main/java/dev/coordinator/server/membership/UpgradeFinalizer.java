@@ -4,7 +4,6 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.RulesVersion;
-import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.membership.UpgradePlan.KnownNodes;
 import dev.coordinator.server.membership.UpgradeProgress.UpgradeHold;
 import dev.coordinator.server.replication.CommandSubmitter;
@@ -51,17 +50,11 @@ public final class UpgradeFinalizer {
     private final Time time;
     private final long startedNanos;
     private final AtomicBoolean isProposing = new AtomicBoolean();
-    private volatile Optional<AppliedRules> applied = Optional.empty();
+    private volatile int activeRules;
     private volatile UpgradeHold hold;
 
     /** Belongs to the thread of the files. */
     private long savedNanos;
-
-    private record AppliedRules(int version, StateUsage usage) {
-        static AppliedRules of(LeaseStateMachine machine) {
-            return new AppliedRules(machine.rules().number(), machine.usage());
-        }
-    }
 
     /** @param files the thread that calls {@link #tick}; it may wait for a disk */
     public UpgradeFinalizer(
@@ -91,7 +84,7 @@ public final class UpgradeFinalizer {
 
     /** The version of the rules that is in force; 0 until this node has applied its log. Never blocks. */
     public int activeRules() {
-        return applied.map(AppliedRules::version).orElse(0);
+        return activeRules;
     }
 
     /** Empty if the newest rules are active, or this node can't tell yet. Never blocks. */
@@ -100,8 +93,10 @@ public final class UpgradeFinalizer {
     }
 
     private Optional<UpgradePlan> plan(Supplier<KnownNodes> known) {
-        return applied.filter(rules -> rules.version() < NEWEST)
-                .map(rules -> UpgradePlan.of(rules.version(), rules.usage(), progress(), known.get()));
+        int active = activeRules;
+        return active == 0 || active >= NEWEST
+                ? Optional.empty()
+                : Optional.of(UpgradePlan.of(active, progress(), known.get()));
     }
 
     /** To be called every second, and as soon as the log is open. */
@@ -151,7 +146,7 @@ public final class UpgradeFinalizer {
     }
 
     private void readRules() {
-        state.readStale(AppliedRules::of, ReadCallback.of((_, rules) -> applied = Optional.of(rules), _ -> {
+        state.readStale(LeaseStateMachine::rules, ReadCallback.of((_, rules) -> activeRules = rules.number(), _ -> {
             // The next tick reads again.
         }));
     }

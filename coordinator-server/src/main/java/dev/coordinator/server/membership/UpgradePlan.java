@@ -2,8 +2,6 @@ package dev.coordinator.server.membership;
 
 import com.google.common.collect.Comparators;
 import dev.coordinator.lease.RulesVersion;
-import dev.coordinator.lease.StateBudget;
-import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.cluster.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,53 +16,36 @@ import java.util.TreeSet;
  * @param activeRules the version of the rules that is in force
  * @param remaining until each upgraded node that responds has run for {@link #WAIT}
  * @param older nodes that don't support the newest rules
- * @param silent nodes whose release or heap is unknown at present
- * @param smallHeaps nodes whose heap would give the state a budget that is nearly used up
+ * @param silent nodes whose release is unknown at present
  */
 public record UpgradePlan(
-        int activeRules,
-        boolean isHeld,
-        Duration remaining,
-        List<NodeId> older,
-        List<NodeId> silent,
-        List<NodeId> smallHeaps) {
+        int activeRules, boolean isHeld, Duration remaining, List<NodeId> older, List<NodeId> silent) {
 
     /** The time in which an operator can try a release, and still roll back. */
     public static final Duration WAIT = Duration.ofDays(7);
-
-    /** From this share of its budget on, the state is nearly full. */
-    public static final int FULL_BUDGET_PERCENT = 70;
 
     /**
      * What a node knows of the cluster.
      *
      * @param nodes all of them. Witnesses and joining nodes apply the log too
      * @param others the info of the other nodes that have responded lately
-     * @param heaps in bytes, of this node and of those that have reported it lately
      */
-    public record KnownNodes(NodeId self, Set<NodeId> nodes, Map<NodeId, NodeInfo> others, Map<NodeId, Long> heaps) {}
+    public record KnownNodes(NodeId self, Set<NodeId> nodes, Map<NodeId, NodeInfo> others) {}
 
-    static UpgradePlan of(int activeRules, StateUsage usage, UpgradeProgress own, KnownNodes known) {
+    static UpgradePlan of(int activeRules, UpgradeProgress own, KnownNodes known) {
         List<NodeId> older = new ArrayList<>();
         List<NodeId> silent = new ArrayList<>();
-        List<NodeId> smallHeaps = new ArrayList<>();
         Duration shortestRun = own.ranFor();
         for (NodeId node : new TreeSet<>(known.nodes())) {
             NodeInfo info = known.others().get(node);
-            Long heap = known.heaps().get(node);
             if (info != null && info.newestRules() < RulesVersion.latestNumber()) {
                 older.add(node);
                 continue;
             }
-            boolean hasReported =
-                    node.equals(known.self()) || (info != null && info.upgrade().isPresent());
-            if (!hasReported || heap == null) {
-                silent.add(node);
-            } else if (!usage.budget().isSet() && isHeapTooSmall(heap, usage.neededBytes())) {
-                smallHeaps.add(node);
-            }
             if (info != null && info.upgrade().isPresent()) {
                 shortestRun = Comparators.min(shortestRun, info.upgrade().get().ranFor());
+            } else if (!node.equals(known.self())) {
+                silent.add(node);
             }
         }
         return new UpgradePlan(
@@ -72,13 +53,7 @@ public record UpgradePlan(
                 own.hold().rules() > activeRules,
                 Comparators.max(Duration.ZERO, WAIT.minus(shortestRun)),
                 List.copyOf(older),
-                List.copyOf(silent),
-                List.copyOf(smallHeaps));
-    }
-
-    /** Whether the first budget of a state would be nearly used up, if a node has this heap. */
-    public static boolean isHeapTooSmall(long heapBytes, long neededStateBytes) {
-        return 100 * neededStateBytes >= FULL_BUDGET_PERCENT * StateBudget.bytesForHeap(heapBytes);
+                List.copyOf(silent));
     }
 
     /** Whether the upgrade should be finalized by now. */
@@ -87,7 +62,7 @@ public record UpgradePlan(
     }
 
     public boolean isSafe() {
-        return older.isEmpty() && silent.isEmpty() && smallHeaps.isEmpty();
+        return older.isEmpty() && silent.isEmpty();
     }
 
     /** Whether it is due, but needs an operator. */

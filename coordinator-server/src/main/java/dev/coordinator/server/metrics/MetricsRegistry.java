@@ -173,7 +173,7 @@ public final class MetricsRegistry {
                 () -> upgrade.get().isHeld() ? 1 : 0);
         metrics.gauge(
                 "coordinator_upgrade_blocked",
-                "1 while the upgrade is overdue because of a node that is older, is not reached or has too small a heap, else 0.",
+                "1 while the upgrade is overdue because of a node that is older or is not reached, else 0.",
                 () -> upgrade.get().isBlocked() ? 1 : 0);
     }
 

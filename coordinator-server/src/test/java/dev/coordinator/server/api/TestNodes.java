@@ -103,7 +103,7 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
                 log,
                 log,
                 () -> true,
-                () -> new KnownNodes(self, rosterHolder.current().members().keySet(), Map.of(), Map.of(self, 1L << 30)),
+                () -> new KnownNodes(self, rosterHolder.current().members().keySet(), Map.of()),
                 Runnable::run,
                 log.time);
     }

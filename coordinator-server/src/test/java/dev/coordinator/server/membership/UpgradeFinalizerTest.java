@@ -3,21 +3,14 @@ package dev.coordinator.server.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.Command;
-import dev.coordinator.lease.IncarnationId;
-import dev.coordinator.lease.InstanceAttributes;
-import dev.coordinator.lease.InstanceId;
-import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RulesVersion;
-import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.api.ImmediateLog;
 import dev.coordinator.server.api.text.UpgradeFindings;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.UpgradePlan.KnownNodes;
 import dev.coordinator.server.raft.transport.NodeInfoProtocol;
-import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
-import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
@@ -31,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -205,32 +197,6 @@ final class UpgradeFinalizerTest {
     }
 
     @Test
-    void tooSmallAHeapIsAProblemUntilItIsRaised() throws IOException {
-        log.submit(new QuotaKey("test"), checkIn(), CommandCallback.IGNORED);
-        n2.heapBytes = 64;
-        pass(WEEK);
-        assertFinding(Severity.SEVERITY_PROBLEM, "with too small a heap for the state: n2");
-        assertThat(isFinalized()).isFalse();
-
-        n2.heapBytes = 1L << 30;
-        n2.start();
-        pass(SECOND);
-        assertThat(isFinalized()).isTrue();
-    }
-
-    @Test
-    void heapsDoNotMatterIfTheStateHasItsBudget() {
-        log.raiseRules(RulesVersion.V8);
-        log.setStateBudget(1L << 30);
-        log.submit(new QuotaKey("test"), checkIn(), CommandCallback.IGNORED);
-        n2.heapBytes = 64;
-
-        pass(WEEK);
-
-        assertThat(isFinalized()).isTrue();
-    }
-
-    @Test
     void onlyTheLeaderFinalizesAndItRepeatsAFailedAttempt() {
         leader = new Node("none");
         pass(WEEK);
@@ -243,21 +209,6 @@ final class UpgradeFinalizerTest {
         assertThat(isFinalized()).isFalse();
         pass(SECOND);
         assertThat(isFinalized()).isTrue();
-    }
-
-    private static Command checkIn() {
-        return new Command.CheckIn(
-                new PoolName("orders"),
-                InstanceId.of("a"),
-                IncarnationId.BARE,
-                List.of(),
-                0,
-                0,
-                new InstanceAttributes(
-                        true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]), 0, WorkFacts.NONE),
-                Command.ReportedEpoch.UNSPECIFIED,
-                false,
-                true);
     }
 
     private void pass(Duration duration) {
@@ -279,7 +230,6 @@ final class UpgradeFinalizerTest {
 
         final NodeId id;
         Optional<UpgradeFinalizer> finalizer = Optional.empty();
-        long heapBytes = 1L << 30;
         private boolean runsOlderRelease;
         private int logGeneration;
 
@@ -314,15 +264,11 @@ final class UpgradeFinalizerTest {
 
         private KnownNodes known() {
             Map<NodeId, NodeInfo> others = new HashMap<>();
-            Map<NodeId, Long> heaps = new HashMap<>();
             for (Node node : nodes) {
-                node.infoOnTheWire().flatMap(NodeInfoProtocol::parse).ifPresent(info -> {
-                    others.put(node.id, info);
-                    heaps.put(node.id, node.heapBytes);
-                });
+                node.infoOnTheWire().flatMap(NodeInfoProtocol::parse).ifPresent(info -> others.put(node.id, info));
             }
             others.remove(id);
-            return new KnownNodes(id, nodes.stream().map(node -> node.id).collect(Collectors.toSet()), others, heaps);
+            return new KnownNodes(id, nodes.stream().map(node -> node.id).collect(Collectors.toSet()), others);
         }
 
         private Optional<byte[]> infoOnTheWire() {

@@ -3,7 +3,6 @@ package dev.coordinator.server.api.text;
 import dev.coordinator.lease.BudgetRules;
 import dev.coordinator.lease.StateBudget;
 import dev.coordinator.lease.StateUsage;
-import dev.coordinator.server.membership.UpgradePlan;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.MemoryUse;
 import dev.coordinator.v1.NodeRole;
@@ -15,10 +14,7 @@ import java.util.stream.Stream;
 
 /** Findings about the budget of the state, and about the heap of a node. The supplied alerts use the same thresholds. */
 public final class MemoryFindings {
-    private static final int BUDGET_WARNING_PERCENT = UpgradePlan.FULL_BUDGET_PERCENT;
-
-    /** Well below the warning, also because Java reports a smaller heap than {@code -Xmx}. */
-    private static final int BUDGET_ADVISED_PERCENT = 60;
+    private static final int BUDGET_WARNING_PERCENT = 70;
 
     /** A single caller is refused at 90 %. */
     private static final int BUDGET_PROBLEM_PERCENT = 85;
@@ -47,7 +43,6 @@ public final class MemoryFindings {
         }
         return Stream.of(
                         budget,
-                        fullComingBudget(node, memory),
                         heapTooSmallForState(node, memory).or(() -> smallerHeap(node, memory, largestHeapBytes)),
                         fullHeap(node, memory))
                 .flatMap(Optional::stream)
@@ -70,24 +65,6 @@ public final class MemoryFindings {
                 "",
                 "the state needs " + percent + " % of its budget of " + mebibytes(memory.getBudgetBytes()) + REFUSAL,
                 BudgetRules.REMEDY + ", which raises the budget only while all nodes respond" + GUIDE));
-    }
-
-    /** An upgraded cluster has no budget yet. The operator must learn before {@code finalize-upgrade} that it will be full. */
-    private static Optional<Finding> fullComingBudget(String node, MemoryUse memory) {
-        long needed = memory.getNeededStateBytes();
-        long budget = StateBudget.bytesForHeap(memory.getHeapMaxBytes());
-        long percent = 100 * needed / budget;
-        if (memory.getBudgetBytes() > 0 || !UpgradePlan.isHeapTooSmall(memory.getHeapMaxBytes(), needed)) {
-            return Optional.empty();
-        }
-        long advisedHeap = StateBudget.heapBytesFor(100 * needed / BUDGET_ADVISED_PERCENT);
-        return Optional.of(NodeFindings.finding(
-                Severity.SEVERITY_WARNING,
-                "state-budget",
-                node,
-                "with its heap, finalize-upgrade gives the state a budget of " + mebibytes(budget)
-                        + ", of which the state needs " + percent + " %" + REFUSAL,
-                RAISE_HEAP + " to at least " + mebibytes(advisedHeap) + GUIDE));
     }
 
     /** A state exists twice while a snapshot is written or received. */

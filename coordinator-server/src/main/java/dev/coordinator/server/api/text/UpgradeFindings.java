@@ -62,9 +62,6 @@ public final class UpgradeFindings {
         if (!plan.silent().isEmpty()) {
             obstacles.add("not reached: " + names(plan.silent()));
         }
-        if (!plan.smallHeaps().isEmpty()) {
-            obstacles.add("with too small a heap for the state: " + names(plan.smallHeaps()));
-        }
         return String.join("; ", obstacles);
     }
 
@@ -78,9 +75,7 @@ public final class UpgradeFindings {
         if (!plan.isBlocked()) {
             return "to finish it now: " + FINALIZE + "; to wait longer: " + HOLD;
         }
-        return plan.silent().isEmpty()
-                ? "raise -Xmx in COORDINATOR_JAVA_OPTS on these nodes; see docs/operate/sizing.md"
-                : "start, replace or remove the nodes that are not reached";
+        return "start, replace or remove the nodes that are not reached";
     }
 
     private static String names(List<NodeId> nodes) {

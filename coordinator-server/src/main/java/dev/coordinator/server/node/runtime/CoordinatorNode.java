@@ -59,7 +59,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
@@ -229,8 +228,6 @@ public final class CoordinatorNode implements AutoCloseable {
                                 .access()
                                 .filter(AccessControl::expectsBackups)
                                 .isPresent());
-                Supplier<Map<NodeId, Long>> heaps =
-                        () -> NodeReporter.heaps(apiServerConfig.self(), self, peerStatusTracker);
                 BooleanSupplier leads = () -> log.status().role() == LogStatus.RaftRole.LEADER;
                 RulesFloor floor = new RulesFloor(
                         apiServerConfig.self(),
@@ -250,8 +247,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         () -> new KnownNodes(
                                 apiServerConfig.self(),
                                 rosterHolder.current().members().keySet(),
-                                peerStatusTracker.infoByNode(),
-                                heaps.get()),
+                                peerStatusTracker.infoByNode()),
                         threads.files(),
                         time);
                 threads.files().execute(upgrade::tick);
@@ -317,7 +313,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         floor,
                         leads,
                         () -> rosterHolder.current().members().keySet(),
-                        heaps)::tick);
+                        () -> NodeReporter.heaps(apiServerConfig.self(), self, peerStatusTracker))::tick);
                 threads.everySecond(revisions::tick);
                 apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));
                 return new CoordinatorNode(

@@ -21,8 +21,12 @@ import java.util.stream.Stream;
 /**
  * The node as a service of systemd. A package has created its user and its unit; for the archive, this class does. Each
  * step leaves alone what exists.
+ *
+ * @param root of the file system
+ * @param archive the folder into which the archive was unpacked
  */
-final class SystemService {
+record SystemService(
+        Path root, Path archive, Map<String, String> environment, SystemPrograms programs, PrintWriter out) {
 
     static final String USER = "coordinator";
     private static final String UNIT = "coordinator-server.service";
@@ -34,12 +38,6 @@ final class SystemService {
     /** The unit hides these from the node. */
     private static final List<String> HIDDEN_FOLDERS = List.of("home", "root", "run", "tmp", "var/tmp");
 
-    private final Path root;
-    private final Path archive;
-    private final Map<String, String> environment;
-    private final SystemPrograms programs;
-    private final PrintWriter out;
-
     /** Runner of the system's programs. */
     interface SystemPrograms {
 
@@ -48,18 +46,6 @@ final class SystemService {
     }
 
     record ProgramResult(boolean succeeded, String output) {}
-
-    /**
-     * @param root of the file system
-     * @param archive the folder into which the archive was unpacked
-     */
-    SystemService(Path root, Path archive, Map<String, String> environment, SystemPrograms programs, PrintWriter out) {
-        this.root = root;
-        this.archive = archive;
-        this.environment = environment;
-        this.programs = programs;
-        this.out = out;
-    }
 
     /** @throws CommandException if the caller is not root */
     static SystemService ofThisMachine(Map<String, String> environment, PrintWriter out, Time time)

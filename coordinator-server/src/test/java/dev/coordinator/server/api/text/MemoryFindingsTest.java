@@ -18,8 +18,6 @@ final class MemoryFindingsTest {
         "180,  70, 100,   0,  512, 'state-budget SEVERITY_WARNING '",
         "180,  85, 100,   0,  512, 'state-budget SEVERITY_PROBLEM '",
         "180, 104,   0,   0,  512, ''",
-        "180, 105,   0,   0,  512, 'state-budget SEVERITY_WARNING n1'",
-        "180, 180,   0,   0,  512, 'state-budget SEVERITY_WARNING n1'",
         "200,  10, 100,   0,  512, 'heap SEVERITY_WARNING n1'",
         "260,  10, 100,   0,  512, 'heap SEVERITY_PROBLEM n1'",
         " 10,  10, 100,   0, 2048, 'heap SEVERITY_WARNING n1'",
