@@ -50,7 +50,7 @@ public final class RulesFloor implements CommandSubmitter {
     private final Time time;
 
     /** Those that wait for the raise in flight; empty if there is none. Guarded by this. */
-    private final List<Waiter> waiters = new ArrayList<>();
+    private final List<WaitingCommand> waiters = new ArrayList<>();
 
     /** When this node has started, or has last seen an older one. Guarded by this. */
     private long lastDoubtNanos;
@@ -58,7 +58,7 @@ public final class RulesFloor implements CommandSubmitter {
     /** Why the last attempt has not raised the rules; empty if nothing prevented it. */
     private volatile String obstacle = "";
 
-    private record Waiter(Consumer<CommandFailure> onFailure, Runnable next) {}
+    private record WaitingCommand(Consumer<CommandFailure> onFailure, Runnable next) {}
 
     /** @param newestRules the newest version that each other node supports, if it has responded lately */
     public RulesFloor(
@@ -82,7 +82,7 @@ public final class RulesFloor implements CommandSubmitter {
         if (rules.isAtLeast(VERSION)) {
             log.submit(quotaKey, command, urgency, callback);
         } else {
-            reach(new Waiter(callback::failed, () -> log.submit(quotaKey, command, urgency, callback)));
+            reach(new WaitingCommand(callback::failed, () -> log.submit(quotaKey, command, urgency, callback)));
         }
     }
 
@@ -95,12 +95,12 @@ public final class RulesFloor implements CommandSubmitter {
     public void tick() {
         rules.readVersion(VERSION, false, _ -> {}, () -> {
             if (rules.isKnown()) {
-                reach(new Waiter(_ -> {}, () -> {}));
+                reach(new WaitingCommand(_ -> {}, () -> {}));
             }
         });
     }
 
-    private void reach(Waiter waiter) {
+    private void reach(WaitingCommand waiter) {
         rules.readVersion(VERSION, true, waiter.onFailure(), () -> {
             if (rules.isAtLeast(VERSION)) {
                 waiter.next().run();
@@ -169,13 +169,13 @@ public final class RulesFloor implements CommandSubmitter {
         });
     }
 
-    private synchronized boolean addAsFirst(Waiter waiter) {
+    private synchronized boolean addAsFirst(WaitingCommand waiter) {
         waiters.add(waiter);
         return waiters.size() == 1;
     }
 
-    private synchronized List<Waiter> takeWaiters() {
-        List<Waiter> taken = List.copyOf(waiters);
+    private synchronized List<WaitingCommand> takeWaiters() {
+        List<WaitingCommand> taken = List.copyOf(waiters);
         waiters.clear();
         return taken;
     }
