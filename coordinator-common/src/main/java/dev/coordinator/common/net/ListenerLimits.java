@@ -68,7 +68,7 @@ public record ListenerLimits(
         FIELDS,
         /** Memory that the node holds for its clients. */
         HELD_BYTES,
-        /** Pending requests of one connection whose responses are large. */
+        /** Pending requests of one connection whose responses are large, and waiting calls of operators. */
         LONG_ANSWERS,
         /** Concurrent backups. */
         BACKUPS,
