@@ -53,6 +53,15 @@
     </resources>
     <plugins>
       <plugin>
+        <!-- All code is generated, so the checks of -Pfull don't apply. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.self="override">
+            <arg>-XDstringConcat=inline</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- Imported protos for buf (see buf.yaml). protoc reads them from the jars. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
