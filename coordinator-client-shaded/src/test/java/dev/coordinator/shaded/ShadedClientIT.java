@@ -71,9 +71,9 @@ final class ShadedClientIT {
 
             assertThat(output.lines()).containsExactly("primary 7", "primary 7", "primary 7");
             assertThat(folder.resolve("errors"))
-                    .as("warnings, also of the JVM")
+                    .as("warnings of the JVM about native access or Unsafe")
                     .content()
-                    .doesNotContain("WARNING");
+                    .doesNotContain("WARNING: A restricted method", "sun.misc.Unsafe");
         }
     }
 

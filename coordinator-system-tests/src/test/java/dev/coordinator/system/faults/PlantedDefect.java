@@ -35,8 +35,8 @@ enum PlantedDefect {
             Property.LINEARIZABLE_READS,
             "coordinator-server",
             "server/api/call/QueryExecutor",
-            "stateReader.readLinearizable(",
-            "stateReader.readStale("),
+            "reader.readLinearizable(",
+            "reader.readStale("),
     /** A leader that makes no progress stays the leader. */
     STALLED_LEADER_STAYS(
             Property.CHECK_INS_SUCCEED,
