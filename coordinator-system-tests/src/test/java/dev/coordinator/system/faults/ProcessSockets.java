@@ -45,9 +45,11 @@ final class ProcessSockets {
         try {
             int socket = duplicate(process, descriptor);
             try {
-                if (!hasNamedUnixPeer(socket)) {return false;}
-Libc.shutdown(socket, SHUT_RDWR);
-return true;
+                if (!hasNamedUnixPeer(socket)) {
+                    return false;
+                }
+                Libc.shutdown(socket, SHUT_RDWR);
+                return true;
             } finally {
                 Libc.close(socket);
             }
@@ -59,7 +61,8 @@ return true;
     /** The socket pairs that runtimes use internally have no name. */
     private static boolean hasNamedUnixPeer(int socket) {
         byte[] address = Libc.peerAddress(socket);
-        return ByteBuffer.wrap(address).order(ByteOrder.nativeOrder()).getShort() == AF_UNIX && address.length > Short.BYTES;
+        return ByteBuffer.wrap(address).order(ByteOrder.nativeOrder()).getShort() == AF_UNIX
+                && address.length > Short.BYTES;
     }
 
     private static int duplicate(ProcessHandle process, int descriptor) {
