@@ -79,6 +79,7 @@
 
     <!-- Only the starter's modules use them. It is built with Spring Boot 4, and also tested with 3.5. -->
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
+    <jackson-annotations.version>2.21</jackson-annotations.version>
     <spring-7.version>7.1.1</spring-7.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
 

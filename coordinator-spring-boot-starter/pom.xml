@@ -44,6 +44,13 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- The classes of the actuator have these annotations, and the compiler warns without them. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>${jackson-annotations.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-tx</artifactId>
       <version>${spring-7.version}</version>
