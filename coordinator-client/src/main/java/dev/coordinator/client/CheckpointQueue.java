@@ -2,7 +2,6 @@ package dev.coordinator.client;
 
 import dev.coordinator.client.CheckpointException.Reason;
 import dev.coordinator.client.MembershipStateMachine.Effect;
-import dev.coordinator.job.internal.SpareRoom;
 import dev.coordinator.v1.CheckInResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,12 +15,6 @@ import java.util.function.Consumer;
  *
  * <p>Every check-in carries the first write until its result is known, and only then the next one. Each check-in has a
  * higher sequence number, so a late attempt never overwrites a later write.
- *
- * <p>A write that is too large only because the records of jobs list their past runs is sent again, together with shorter
- * records. These are current at the rejection: all earlier writes have ended, and it brings an operator's changes. An
- * operator's change between the rejection and the amended write is overwritten. To keep that window short, only one
- * check-in carries the amended write. The next one carries the original, which fits if the amended write was applied,
- * and otherwise gets a fresh rejection.
  */
 final class CheckpointQueue {
 
@@ -35,10 +28,6 @@ final class CheckpointQueue {
     private long latestSeq;
     /** A check-in was rejected with its write. The lease is renewed before the next write can cause that again. */
     private boolean renewsFirst;
-    /** The first write together with the shorter records that make room for it. */
-    private Optional<PendingWrite> amended = Optional.empty();
-    /** The first write was repeated before it was amended, so one of those attempts may have been applied. */
-    private boolean wasRepeated;
 
     /** @param result completed by the receiver of {@link Effect.WriteEnded} */
     record PendingWrite(Epoch epoch, Map<String, String> values, CompletableFuture<Void> result) {}
@@ -71,47 +60,25 @@ final class CheckpointQueue {
         }
         if (firstSeq == 0) {
             firstSeq = seq;
-        } else {
-            amended = Optional.empty();
         }
         latestSeq = seq;
-        return Optional.of(firstAsSent());
-    }
-
-    private PendingWrite firstAsSent() {
-        return amended.orElseGet(writes::element);
+        return Optional.of(writes.element());
     }
 
     boolean isCarriedBy(long seq) {
         return firstSeq != 0 && seq >= firstSeq;
     }
 
-    /** Ends or amends the first write. {@code stored} are the checkpoints of the pool, as known with this response. */
-    void responseReceived(CheckInResponse response, Checkpoints stored) {
+    /** Ends the first write, if the response has its result. */
+    void responseReceived(CheckInResponse response) {
         renewsFirst = false;
         if (isCarriedBy(response.getSeq())) {
             Optional<CheckpointException> failure = failure(response);
             // After a rejection, a later attempt that is under way may still succeed.
-            if (failure.isEmpty() || (response.getSeq() == latestSeq && !makeRoom(failure.get(), stored))) {
+            if (failure.isEmpty() || response.getSeq() == latestSeq) {
                 endFirst(failure);
             }
         }
-    }
-
-    /** Returns whether the first write is sent again, with shorter records of jobs. */
-    private boolean makeRoom(CheckpointException failure, Checkpoints stored) {
-        if (failure.reason() != Reason.TOO_LARGE) {
-            return false;
-        }
-        PendingWrite write = writes.element();
-        Map<String, String> values = SpareRoom.reclaim(stored.values(), write.values());
-        if (values.equals(write.values()) || values.equals(firstAsSent().values())) {
-            return false;
-        }
-        amended = Optional.of(new PendingWrite(write.epoch(), values, write.result()));
-        wasRepeated = isRepeated();
-        firstSeq = 0;
-        return true;
     }
 
     /**
@@ -129,9 +96,7 @@ final class CheckpointQueue {
     void leaseEnded(Epoch epoch) {
         while (!writes.isEmpty()) {
             endFirst(Optional.of(
-                    firstSeq == 0 && !wasRepeated
-                            ? CheckpointException.notPrimary(epoch)
-                            : CheckpointException.unknownOutcome(epoch)));
+                    firstSeq == 0 ? CheckpointException.notPrimary(epoch) : CheckpointException.unknownOutcome(epoch)));
         }
     }
 
@@ -166,7 +131,7 @@ final class CheckpointQueue {
     }
 
     private boolean isRepeated() {
-        return wasRepeated || firstSeq != latestSeq;
+        return firstSeq != latestSeq;
     }
 
     /** @param mayBeApplied whether an earlier attempt of the write may have been applied */
@@ -183,8 +148,6 @@ final class CheckpointQueue {
 
     private void endFirst(Optional<CheckpointException> failure) {
         firstSeq = 0;
-        wasRepeated = false;
-        amended = Optional.empty();
         effects.accept(new Effect.WriteEnded(writes.remove(), failure));
     }
 }

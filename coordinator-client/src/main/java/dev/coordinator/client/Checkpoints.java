@@ -3,7 +3,6 @@ package dev.coordinator.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.coordinator.client.CheckpointException.Reason;
-import dev.coordinator.job.internal.SpareRoom;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +44,7 @@ public record Checkpoints(Map<String, String> values, boolean mayBeOld) {
     public Checkpoints with(Map<String, String> changes) {
         requireAtMost(2 * MAX_NAMES, changes.size(), "names in one write");
         Map<String, String> changed = new TreeMap<>(values);
-        SpareRoom.reclaim(values, changes).forEach((name, value) -> {
+        changes.forEach((name, value) -> {
             if (!NAME.matcher(name).matches()) {
                 throw new CheckpointException(
                         Reason.INVALID,

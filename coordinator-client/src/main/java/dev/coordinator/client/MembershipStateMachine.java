@@ -393,7 +393,7 @@ final class MembershipStateMachine {
                 && (response.getEpoch() == checkpoints.epoch() || response.hasCheckpointWrite())) {
             checkpoints = EpochCheckpoints.of(checkpoints.epoch(), response);
         }
-        writes.responseReceived(response, checkpoints.known());
+        writes.responseReceived(response);
         switch (response.getRole()) {
             case ROLE_PRIMARY, ROLE_DRAINING -> applyPrimary(now, attempt, response);
             case ROLE_STANDBY, ROLE_UNELECTABLE -> applyStandby(now, attempt);

@@ -231,7 +231,10 @@ final class CheckInProcessor {
         pool.recordChange(context, kind, Trigger.withComment(ChangeCause.NONE, comment), id, id, 0);
     }
 
-    private CommandResult applyReport(Instance instance, Command.CheckIn checkIn, boolean isNew) {
+    private CommandResult applyReport(Instance instance, Command.CheckIn received, boolean isNew) {
+        JobProcessor jobs = new JobProcessor(context, instance.pool());
+        Command.CheckIn checkIn =
+                received.jobs().isEmpty() ? received : received.withJobs(jobs.completed(instance, received.jobs()));
         CheckInExtras extras = checkpoints.write(instance.pool(), checkIn, true);
         long moreBytes = isNew ? 0 : StateSize.ofReported(checkIn) - instance.reportedBytes();
         boolean isWork = moreBytes > 0
@@ -243,7 +246,6 @@ final class CheckInProcessor {
                     ? budget.refusalOfReserve(instance.pool(), checkIn.account(), moreBytes)
                     : budget.refusalOfMore(instance.pool(), checkIn.account(), moreBytes);
         }
-        JobProcessor jobs = new JobProcessor(context, instance.pool());
         InstanceAttributes attributes = checkIn.attributes();
         if (refusal.isPresent()) {
             attributes = attributesWithoutGrowth(instance, checkIn);
@@ -252,6 +254,9 @@ final class CheckInProcessor {
                     + refusal.get().message());
         } else {
             jobs.report(instance, checkIn.jobs());
+            if (checkIn.jobs().revision() != 0) {
+                extras = extras.withJobReportRevision(checkIn.jobs().revision());
+            }
             if (isWork) {
                 budget.noteLargerReport(instance.pool(), moreBytes);
             }
@@ -339,7 +344,7 @@ final class CheckInProcessor {
         Optional<LeaseEpoch> held = roleAssignment.validity().epoch();
         if (held.isPresent()) {
             extras = checkpoints
-                    .deliver(pool, intent.reportedEpoch(), held.get(), extras)
+                    .deliver(instance, intent.reportedEpoch(), held.get(), extras)
                     .withJobOrders(JobProcessor.ordersFor(context, instance));
         }
         if (full.isPresent() && instance.attributes().leaseTtlMillis() != 0) {

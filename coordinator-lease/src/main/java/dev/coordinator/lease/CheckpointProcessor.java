@@ -66,7 +66,9 @@ final class CheckpointProcessor {
         }
         long clusterEpoch = context.idAllocator().lastEpoch();
         store(pool, after, write.epoch(), clusterEpoch, before.announcedUntil(), before.receiptsWith(receipt));
-        return CheckInExtras.NONE.withWrite(CheckpointResult.CONFIRMED).withCheckpoints(view(pool));
+        return CheckInExtras.NONE
+                .withWrite(CheckpointResult.CONFIRMED)
+                .withCheckpoints(delivered(pool, checkIn.jobs()));
     }
 
     private static CheckpointResult notHolder(CheckpointWrite write) {
@@ -83,14 +85,20 @@ final class CheckpointProcessor {
      * <p>This changes no state, so it applies to all versions of the rules. A backup from before version 3 has no
      * checkpoints, but the lost cluster may have had some.
      */
-    CheckInExtras deliver(Pool pool, ReportedEpoch reported, LeaseEpoch held, CheckInExtras extras) {
+    CheckInExtras deliver(Instance holder, ReportedEpoch reported, LeaseEpoch held, CheckInExtras extras) {
+        Pool pool = holder.pool();
         boolean isAnnounced = pool.checkpoints().announcedUntil().isAfter(context.now());
         boolean knowsEpoch = reported instanceof ReportedEpoch.Claimed claimed && claimed.number() == held.number();
         if (knowsEpoch && !isAnnounced) {
             return extras;
         }
-        CheckpointsView view = view(pool);
-        return isAnnounced || view.mayBeOld() || !view.values().isEmpty() ? extras.withCheckpoints(view) : extras;
+        CheckpointsView view = delivered(pool, pool.reportOf(holder));
+        return isAnnounced
+                        || view.mayBeOld()
+                        || view.omitsRecords()
+                        || !view.values().isEmpty()
+                ? extras.withCheckpoints(view)
+                : extras;
     }
 
     /** Applies the request of an operator. */
@@ -123,7 +131,7 @@ final class CheckpointProcessor {
         // Without receipts: a write that this has replaced must not be confirmed again.
         store(pool, after, 0, clusterEpochAfter(pool, update), endOfAnnouncement(pool), List.of());
         recordChange(pool, update, before.values());
-        CommandResult updated = new CommandResult.CheckpointsUpdated(view(pool));
+        CommandResult updated = new CommandResult.CheckpointsUpdated(delivered(pool, ReportedJobs.NONE));
         pools.reschedule(context, pool);
         return updated;
     }
@@ -141,9 +149,16 @@ final class CheckpointProcessor {
                 : context.idAllocator().lastEpoch();
     }
 
-    /** A holder that stays primary receives a response before its present deadline. */
+    /**
+     * A holder that stays primary receives a response before its present deadline. Since version 11 of the rules, each
+     * announcement ends later than the one before, so that its end is the {@link JobOrders#revision}.
+     */
     private ClusterTime endOfAnnouncement(Pool pool) {
-        ClusterTime afterOneTtl = context.now().plusMillis(pool.settings().leaseTtlMillis());
+        ClusterTime afterOneTtl = ClusterTime.later(
+                context.now().plusMillis(pool.settings().leaseTtlMillis()),
+                context.usesRules(RulesVersion.V11)
+                        ? pool.checkpoints().announcedUntil().plusMillis(1)
+                        : ClusterTime.ZERO);
         return pool.held()
                 .map(held -> ClusterTime.later(held.deadline(), afterOneTtl))
                 .orElse(ClusterTime.ZERO);
@@ -155,8 +170,8 @@ final class CheckpointProcessor {
             SortedMap<String, String> changes,
             SortedMap<String, String> after,
             LongFunction<Optional<BudgetRules.Refusal>> refusalOfBytes) {
-        return PoolCheckpoints.rejectionOf(changes)
-                .or(() -> PoolCheckpoints.rejectionBySize(after))
+        return PoolCheckpoints.rejectionOf(changes, rules())
+                .or(() -> PoolCheckpoints.rejectionBySize(after, rules()))
                 .or(() -> rejectionByAllCheckpoints(pool.checkpoints(), after))
                 .or(() -> refusalOfBytes
                         .apply(moreBytes(pool, after))
@@ -167,15 +182,19 @@ final class CheckpointProcessor {
     /** The record of a job has the room for its largest size from the start, so a run never needs more. */
     private long moreBytes(Pool pool, SortedMap<String, String> after) {
         long bytes = StateSize.ofCheckpoints(after) - pool.checkpointBytes();
-        return budget.servesWork() ? bytes + StateSize.ofRecordRoom(after) - pool.recordRoomBytes() : bytes;
+        long room = StateSize.ofUsableRecordRoom(StateSize.ofRecordRoom(after), after, rules());
+        return budget.servesWork() ? bytes + room - pool.recordRoomBytes(rules()) : bytes;
     }
 
     private Optional<CheckpointResult> rejectionByAllCheckpoints(
             PoolCheckpoints before, SortedMap<String, String> after) {
+        if (budget.servesWork()) {
+            return Optional.empty();
+        }
         long growth = PoolCheckpoints.storedBytes(after) - PoolCheckpoints.storedBytes(before.values());
         long total = pools.checkpointBytes() + growth;
         long limit = pools.limits().checkpointBytes();
-        if (budget.servesWork() || growth <= 0 || total <= limit) {
+        if (growth <= 0 || total <= limit) {
             return Optional.empty();
         }
         return Optional.of(new CheckpointResult(
@@ -200,6 +219,17 @@ final class CheckpointProcessor {
 
     private CheckpointsView view(Pool pool) {
         return CheckpointsView.of(pool.checkpoints(), context.idAllocator());
+    }
+
+    /** The checkpoints for a response. Many records would make it slow. */
+    private CheckpointsView delivered(Pool pool, ReportedJobs reportOfReceiver) {
+        boolean omitsRecords = context.usesRules(RulesVersion.V11)
+                && (reportOfReceiver.omitsRecords() || pool.checkpointBytes() > JobRoom.MAX_DELIVERED_BYTES);
+        return omitsRecords ? view(pool).withoutRecords() : view(pool);
+    }
+
+    private RulesVersion rules() {
+        return context.idAllocator().rules();
     }
 
     /** The comment becomes part of the replicated state: another text needs a new {@link RulesVersion}. */

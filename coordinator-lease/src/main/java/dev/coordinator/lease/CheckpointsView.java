@@ -8,11 +8,17 @@ import java.util.SortedMap;
  * @param values in order of name
  * @param mayBeOld whether the cluster was restored since a primary last wrote them or an operator cleared
  *     them, so that confirmed writes may be missing
+ * @param omitsRecords whether the records of jobs are left out
  */
-public record CheckpointsView(SortedMap<String, String> values, boolean mayBeOld) {
+public record CheckpointsView(SortedMap<String, String> values, boolean mayBeOld, boolean omitsRecords) {
 
     static CheckpointsView of(PoolCheckpoints checkpoints, IdAllocator idAllocator) {
-        return new CheckpointsView(checkpoints.values(), idAllocator.wasRestoredSince(checkpoints.clusterEpoch()));
+        return new CheckpointsView(
+                checkpoints.values(), idAllocator.wasRestoredSince(checkpoints.clusterEpoch()), false);
+    }
+
+    CheckpointsView withoutRecords() {
+        return new CheckpointsView(JobRoom.withoutRecords(values), mayBeOld, true);
     }
 
     /** Omits the values, which must not appear in logs. */

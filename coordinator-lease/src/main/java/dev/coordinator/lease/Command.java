@@ -79,25 +79,33 @@ public sealed interface Command {
         }
 
         public CheckIn withAccount(int newAccount) {
-            return with(attributes, write, defaultTtlMillis, newAccount);
+            return with(attributes, write, defaultTtlMillis, jobs, newAccount);
         }
 
         public CheckIn withWrite(Optional<CheckpointWrite> newWrite) {
-            return with(attributes, newWrite, defaultTtlMillis, account);
+            return with(attributes, newWrite, defaultTtlMillis, jobs, account);
+        }
+
+        public CheckIn withJobs(ReportedJobs newJobs) {
+            return with(attributes, write, defaultTtlMillis, newJobs, account);
         }
 
         CheckIn withoutWork() {
-            return with(attributes.withWork(WorkFacts.NONE), write, defaultTtlMillis, account);
+            return with(attributes.withWork(WorkFacts.NONE), write, defaultTtlMillis, jobs, account);
         }
 
         /** The same check-in with another stated lease and another default; 0 for none. */
         public CheckIn withLeaseTtl(long statedMillis, long defaultMillis) {
-            return with(attributes.withLeaseTtl(statedMillis), write, defaultMillis, account);
+            return with(attributes.withLeaseTtl(statedMillis), write, defaultMillis, jobs, account);
         }
 
-        /** The sender, its jobs, and what it requests about the lease never change on the way to the log. */
+        /** The sender, and what it requests about the lease never change on the way to the log. */
         private CheckIn with(
-                InstanceAttributes attributes, Optional<CheckpointWrite> write, long defaultTtlMillis, int account) {
+                InstanceAttributes attributes,
+                Optional<CheckpointWrite> write,
+                long defaultTtlMillis,
+                ReportedJobs jobs,
+                int account) {
             return new CheckIn(
                     pool,
                     instance,

@@ -65,6 +65,11 @@ public record JobEvent(
                 errorOutput);
     }
 
+    JobEvent withOrigin(ReportedJobs.JobOrigin newOrigin) {
+        return new JobEvent(
+                job, newOrigin, outcome, background, firstDue, due, runs, instance, exitStatus, errorOutput);
+    }
+
     JobEvent withInstance(InstanceId id) {
         return new JobEvent(
                 job, origin, outcome, background, firstDue, due, runs, Optional.of(id), exitStatus, errorOutput);

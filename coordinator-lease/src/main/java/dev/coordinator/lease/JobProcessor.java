@@ -6,6 +6,7 @@ import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.JobEvent.RunOutcome;
 import dev.coordinator.lease.JobOrders.RunId;
+import dev.coordinator.lease.LeaseState.DrainCause;
 import dev.coordinator.lease.PoolJobState.Reporter;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
@@ -26,6 +27,18 @@ record JobProcessor(ApplyContext context, Pool pool) {
 
     private static final int MAX_STOPS = 16;
 
+    /** Returns a report as the rules know it, with the stored jobs that it refers to. */
+    ReportedJobs completed(Instance instance, ReportedJobs received) {
+        if (!context.usesRules(RulesVersion.V11)) {
+            return received.knownTo(RulesVersion.V10);
+        }
+        return received.completedBy(pool.jobState()
+                .reporter(instance.id())
+                .filter(reporter -> reporter.incarnation().equals(instance.incarnation()))
+                .map(Reporter::report)
+                .orElse(ReportedJobs.NONE));
+    }
+
     /** Stores the report of the current incarnation. Must be called before its check-in can end the lease. */
     void report(Instance instance, ReportedJobs received) {
         if (!context.usesRules(RulesVersion.V5)) {
@@ -41,7 +54,7 @@ record JobProcessor(ApplyContext context, Pool pool) {
                 .flatMap(earlier -> pool.epochHeldBy(earlier.instance(), earlier.incarnation()))
                 .ifPresent(epoch -> interruptBackground(before.orElseThrow(), epoch));
         report.events().forEach(event -> recordReported(instance.id(), event));
-        ReportedJobs stored = new ReportedJobs(report.jobs(), List.of(), report.problems());
+        ReportedJobs stored = report.storedWith(report.jobs());
         pool.setJobState(
                 pool.jobState().with(new Reporter(instance.id(), instance.incarnation(), stored), pool::isPrimary));
     }
@@ -57,9 +70,14 @@ record JobProcessor(ApplyContext context, Pool pool) {
                 .jobState()
                 .ordersAt(context.now())
                 .withNoStandbyWithoutDoubt(DoubtRules.hasNoBetterHost(context, holder));
+        ClusterTime announcedUntil = holder.pool().checkpoints().announcedUntil();
+        if (announcedUntil.isAfter(context.now()) && context.usesRules(RulesVersion.V11)) {
+            orders = orders.withRevision(announcedUntil.millis());
+        }
         return holder.pool().leaseState() instanceof LeaseState.Draining draining && context.usesRules(RulesVersion.V10)
-                ? orders.withRunsMayFinish(
-                        draining.cause().letsRunsFinish() && holder.attributes().electable())
+                ? orders.withStop(
+                        draining.cause().letsRunsFinish() && holder.attributes().electable(),
+                        draining.cause() == DrainCause.GIVING_WAY && context.usesRules(RulesVersion.V11))
                 : orders;
     }
 
@@ -91,12 +109,7 @@ record JobProcessor(ApplyContext context, Pool pool) {
         List<ReportedJob> idle =
                 report.jobs().stream().map(ReportedJob::withoutBackground).toList();
         pool.setJobState(pool.jobState()
-                .with(
-                        new Reporter(
-                                holder.instance(),
-                                holder.incarnation(),
-                                new ReportedJobs(idle, List.of(), report.problems())),
-                        pool::isPrimary));
+                .with(new Reporter(holder.instance(), holder.incarnation(), report.storedWith(idle)), pool::isPrimary));
     }
 
     /**

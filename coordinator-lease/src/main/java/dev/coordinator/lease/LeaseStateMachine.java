@@ -196,6 +196,15 @@ public final class LeaseStateMachine {
         return pools.find(command.pool()).map(pool -> Precondition.metBy(command, pool, time));
     }
 
+    /** All checkpoints of the pool of a check-in; empty unless its sender holds this epoch. */
+    public Optional<CheckpointsView> checkpointsForHolder(Command.CheckIn checkIn, long epoch) {
+        boolean holdsEpoch = pools.find(checkIn.pool())
+                .flatMap(pool -> pool.epochHeldBy(checkIn.instance(), checkIn.incarnation()))
+                .filter(held -> held.number() == epoch)
+                .isPresent();
+        return holdsEpoch ? checkpoints(checkIn.pool()) : Optional.empty();
+    }
+
     /** Checkpoints of a pool, as a primary would receive them. */
     public Optional<CheckpointsView> checkpoints(PoolName name) {
         return pools.find(name).map(pool -> CheckpointsView.of(pool.checkpoints(), idAllocator));

@@ -373,8 +373,8 @@ final class Pool {
         return checkpointBytes;
     }
 
-    long recordRoomBytes() {
-        return recordRoomBytes;
+    long recordRoomBytes(RulesVersion rules) {
+        return StateSize.ofUsableRecordRoom(recordRoomBytes, checkpoints.values(), rules);
     }
 
     long historyBytes() {

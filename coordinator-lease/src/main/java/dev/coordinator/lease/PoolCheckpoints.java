@@ -30,7 +30,7 @@ public record PoolCheckpoints(
         ClusterTime announcedUntil,
         List<Receipt> receipts) {
 
-    /** Maximum number of checkpoints of a pool. */
+    /** Maximum number of checkpoints of a pool, beside those in its {@link JobRoom}. */
     public static final int MAX_COUNT = 32;
     /** Maximum size of the names and values of a pool, in bytes of UTF-8. */
     public static final int MAX_BYTES = 4096;
@@ -63,6 +63,10 @@ public record PoolCheckpoints(
 
     /** Returns why no pool can accept these changes, whatever it contains; empty if one may. */
     public static Optional<CheckpointResult> rejectionOf(SortedMap<String, String> changes) {
+        return rejectionOf(changes, RulesVersion.latest());
+    }
+
+    static Optional<CheckpointResult> rejectionOf(SortedMap<String, String> changes, RulesVersion rules) {
         if (changes.size() > 2 * MAX_COUNT) {
             return tooLarge("a write sets or removes at most " + 2 * MAX_COUNT + " checkpoints, not " + changes.size());
         }
@@ -74,7 +78,7 @@ public record PoolCheckpoints(
                                 + " characters of [A-Za-z0-9._:/-], not " + described(name)));
             }
         }
-        return rejectionBySize(NONE.valuesAfter(changes));
+        return rejectionBySize(NONE.valuesAfter(changes), rules);
     }
 
     private static boolean isName(String name) {
@@ -90,6 +94,11 @@ public record PoolCheckpoints(
     }
 
     /** Returns why a pool can't contain these values; empty if it can. */
+    static Optional<CheckpointResult> rejectionBySize(SortedMap<String, String> values, RulesVersion rules) {
+        return rules.isAtLeast(RulesVersion.V11) ? JobRoom.rejectionBySize(values) : rejectionBySize(values);
+    }
+
+    /** The same, if all of them count towards the limits of the application. */
     static Optional<CheckpointResult> rejectionBySize(SortedMap<String, String> values) {
         if (values.size() > MAX_COUNT) {
             return tooLarge("a pool has at most " + MAX_COUNT + " checkpoints, not " + values.size());
@@ -104,7 +113,7 @@ public record PoolCheckpoints(
                 + "; the largest is " + largest.getKey() + ", with " + bytes(largest));
     }
 
-    private static Optional<CheckpointResult> tooLarge(String message) {
+    static Optional<CheckpointResult> tooLarge(String message) {
         return Optional.of(new CheckpointResult(CheckpointResult.WriteOutcome.TOO_LARGE, message));
     }
 

@@ -71,7 +71,12 @@ public record PoolJobState(List<Reporter> reporters, ClusterTime heldUntil, List
         boolean hasStops = stopsUntil.isAfter(now);
         return isHeld || hasStops
                 ? new JobOrders(
-                        isHeld ? heldUntil.millisSince(now) : 0, hasStops ? stops : List.of(), false, Optional.empty())
+                        isHeld ? heldUntil.millisSince(now) : 0,
+                        hasStops ? stops : List.of(),
+                        false,
+                        Optional.empty(),
+                        false,
+                        0)
                 : JobOrders.NONE;
     }
 }

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 
 /**
  * Names by which checkpoints and labels belong to scheduled jobs; see {@code docs/reference/job-records.md}. The lease
- * rules never read their values.
+ * rules read only {@linkplain JobRoom how a value begins}.
  */
 public final class PoolJobs {
 
@@ -43,6 +43,10 @@ public final class PoolJobs {
     static boolean hasJobs(Pool pool) {
         SortedMap<String, String> checkpoints = pool.checkpoints().values();
         if (!checkpoints.isEmpty() && (hasPrefix(checkpoints, RECORD) || hasPrefix(checkpoints, PAUSE))) {
+            return true;
+        }
+        if (pool.jobState().reporters().stream()
+                .anyMatch(reporter -> !reporter.report().jobs().isEmpty())) {
             return true;
         }
         for (Instance instance : pool.instances()) {

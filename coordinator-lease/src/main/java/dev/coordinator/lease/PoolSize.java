@@ -24,7 +24,7 @@ record PoolSize(
         long oldestDepartureMillis) {
     static final PoolSize NONE = new PoolSize(0, 0, 0, 0, 0, 0, 0, Long.MAX_VALUE);
 
-    static PoolSize of(Pool pool, boolean countsRecordRoom) {
+    static PoolSize of(Pool pool, RulesVersion rules) {
         long needed = pool.checkpointBytes();
         long decisions = StateSize.ofDecisionsAbout(pool);
         long departed = 0;
@@ -60,7 +60,7 @@ record PoolSize(
                 past,
                 livingBytesOf(pool),
                 vacant,
-                countsRecordRoom ? pool.recordRoomBytes() : 0,
+                rules.isAtLeast(RulesVersion.V7) ? pool.recordRoomBytes(rules) : 0,
                 oldestDeparture);
     }
 

@@ -69,7 +69,14 @@ public enum RulesVersion {
      * doesn't forget an installed host. The cap of the TTL can be raised, a new cluster can count its epochs from the
      * clock, and a pool outwaits a lease of a lost cluster by its own TTL.
      */
-    V10(10);
+    V10(10),
+
+    /**
+     * The records of jobs and the requests for them have {@linkplain JobRoom room of their own}, and a primary can do
+     * without the records. An instance reports up to 1,000 jobs with their schedules, and needn't repeat them. A primary
+     * learns that it gives way, and that an operator has changed the checkpoints.
+     */
+    V11(11);
 
     private final int number;
 
@@ -83,7 +90,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V10;
+        return V11;
     }
 
     /**

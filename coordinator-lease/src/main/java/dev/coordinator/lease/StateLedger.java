@@ -69,7 +69,7 @@ final class StateLedger {
     }
 
     private PoolSize sizeOf(Pool pool) {
-        return PoolSize.of(pool, usesRules(RulesVersion.V7));
+        return PoolSize.of(pool, rules);
     }
 
     private void replaceSize(Pool pool, PoolSize size) {

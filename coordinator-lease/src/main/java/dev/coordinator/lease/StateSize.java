@@ -33,7 +33,7 @@ public final class StateSize {
     /** A small object with its references, such as a cordon, a job or a dual claim, without its texts. */
     private static final int RECORD = 100;
 
-    /** Clients shorten the list of runs in the record of a job to this size. */
+    /** The record of a job with ten runs, unless the ids of their instances have more than 35 characters. */
     private static final int LARGEST_JOB_RECORD = 1024;
 
     private StateSize() {}
@@ -137,6 +137,7 @@ public final class StateSize {
         for (ReportedJob job : report.jobs()) {
             // Background runs come and go, so they always count.
             bytes += 2 * RECORD + ofText(job.name()) + of(job.origin());
+            bytes += ofText(job.schedule().text()) + ofText(job.schedule().zone());
         }
         for (ReportedProblem problem : report.problems()) {
             bytes += MAP_ENTRY + ofText(problem.text());
@@ -165,7 +166,14 @@ public final class StateSize {
                 bytes += Math.max(0, LARGEST_JOB_RECORD - entry.getValue().length());
             }
         }
-        return bytes == 0 ? 0 : Math.min(bytes, Math.max(0, PoolCheckpoints.MAX_BYTES - PoolCheckpoints.bytes(values)));
+        return bytes;
+    }
+
+    /** Before version 11 of the rules, the records can use only as much of that room as the other checkpoints leave. */
+    static long ofUsableRecordRoom(long room, SortedMap<String, String> values, RulesVersion rules) {
+        return room == 0 || rules.isAtLeast(RulesVersion.V11)
+                ? room
+                : Math.clamp(PoolCheckpoints.MAX_BYTES - PoolCheckpoints.bytes(values), 0, room);
     }
 
     /** A change may be the last to refer to the ids of forgotten instances, so these count too. */

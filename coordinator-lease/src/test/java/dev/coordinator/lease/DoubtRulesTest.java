@@ -14,7 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DoubtRulesTest {
 
     private static final ReportedJobs DOUBT = new ReportedJobs(
-            List.of(new ReportedJobs.ReportedJob("backup", ReportedJobs.JobOrigin.UNKNOWN, 0, true, Optional.empty())),
+            List.of(new ReportedJobs.ReportedJob(
+                    "backup",
+                    ReportedJobs.JobOrigin.UNKNOWN,
+                    ReportedJobs.ShownSchedule.UNKNOWN,
+                    0,
+                    true,
+                    Optional.empty())),
             List.of(),
             List.of(new ReportedJobs.ReportedProblem(ReportedJobs.ProblemKind.START_DOUBTED, "no directory")));
     private static final PoolName POOL = new PoolName("backup");

@@ -26,7 +26,8 @@ final class RandomJobs {
         Optional<Background> background =
                 Optional.of(new Background(epoch, 1, due(), 200)).filter(runs -> random.nextBoolean());
         return new ReportedJobs(
-                List.of(new ReportedJob(job(), JobOrigin.UNKNOWN, 0, true, background)),
+                List.of(new ReportedJob(
+                        job(), JobOrigin.UNKNOWN, ReportedJobs.ShownSchedule.UNKNOWN, 0, true, background)),
                 Stream.generate(() -> event(instance)).limit(random.nextInt(4)).toList(),
                 List.of());
     }

@@ -54,7 +54,9 @@ public final class GrpcChannels {
 
     private static final String SCHEME = "coordinator-host";
 
-    private static final int MAX_MESSAGE_BYTES = 256 * 1024;
+    /** Holds the records of all jobs of a pool. */
+    private static final int MAX_MESSAGE_BYTES = 4 << 20;
+
     private static final int MAX_METADATA_BYTES = 16 * 1024;
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
     private static final int TERMINATION_POLL_MILLIS = 20;

@@ -139,6 +139,7 @@ final class CheckInHandler implements Route.Handler {
         private static boolean mayWait(CheckInRequest checkIn) {
             return !checkIn.getRelease()
                     && !checkIn.hasCheckpointWrite()
+                    && !checkIn.hasPlanJobs()
                     && checkIn.getSupersedesCount() == 0
                     && checkIn.getNonce() == 0;
         }
@@ -201,6 +202,7 @@ final class CheckInHandler implements Route.Handler {
             GetPoolRequest read = GetPoolRequest.newBuilder()
                     .setPool(checkIn.getPool())
                     .setConsistency(Consistency.CONSISTENCY_STALE)
+                    .setWithoutDetails(true)
                     .build();
             Metadata headers = CallerHeaders.of(gatewayRequest);
             headers.put(CallerHeaders.LONG_POLL_INSTANCE, checkIn.getInstanceId());
@@ -267,7 +269,7 @@ final class CheckInHandler implements Route.Handler {
                 case ROLE_UNELECTABLE -> response.getReason() != RoleReason.ROLE_REASON_EPOCH_ENDED;
                 default -> false;
             };
-            return !waits || response.hasCheckpointWrite();
+            return !waits || response.hasCheckpointWrite() || response.hasJobPlan();
         }
 
         /**

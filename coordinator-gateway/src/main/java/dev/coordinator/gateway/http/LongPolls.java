@@ -121,7 +121,7 @@ public final class LongPolls {
      */
     public record PoolChange(long logIndex, String pool, ChangeKind kind, long epoch, String from, String to) {
 
-        /** Whether the change affects the role of the instance, or which instance is primary. */
+        /** Whether the change affects the role or the jobs of the instance, or which instance is primary. */
         boolean concerns(String instance) {
             return switch (kind) {
                 case CHANGE_KIND_GRANTED, CHANGE_KIND_POOL_DELETED, CHANGE_KIND_POOL_REMOVED -> true;
@@ -132,7 +132,9 @@ public final class LongPolls {
                         CHANGE_KIND_SEAT_TAKEN,
                         CHANGE_KIND_CORDONED,
                         CHANGE_KIND_UNCORDONED,
-                        CHANGE_KIND_EVICTED -> to.equals(instance);
+                        CHANGE_KIND_EVICTED,
+                        CHANGE_KIND_CHECKPOINTS_CHANGED,
+                        CHANGE_KIND_JOB_STOP_REQUESTED -> to.equals(instance);
                 case CHANGE_KIND_DUAL_CLAIM,
                         CHANGE_KIND_POOL_CREATED,
                         CHANGE_KIND_SETTINGS_CHANGED,
@@ -143,11 +145,9 @@ public final class LongPolls {
                         CHANGE_KIND_SWITCHOVER_SCHEDULED,
                         CHANGE_KIND_SWITCHOVER_BEGUN,
                         CHANGE_KIND_SWITCHOVER_DROPPED,
-                        CHANGE_KIND_CHECKPOINTS_CHANGED,
                         CHANGE_KIND_JOB_FAILED,
                         CHANGE_KIND_JOB_INTERRUPTED,
                         CHANGE_KIND_JOB_MISSED,
-                        CHANGE_KIND_JOB_STOP_REQUESTED,
                         CHANGE_KIND_UNSPECIFIED,
                         UNRECOGNIZED -> false;
             };

@@ -28,6 +28,8 @@ final class RenewalCompressor {
         private final CheckInRequest request;
         private long handle;
 
+        private long jobReportRevision;
+
         FullCheckIn(CheckInRequest request) {
             this.request = request;
         }
@@ -59,7 +61,7 @@ final class RenewalCompressor {
                 || !withoutPerRequestFields(request).equals(known.request)) {
             return sendFull(request, timeoutMillis, onResponse);
         }
-        return sendRenewal(request, known.handle, timeoutMillis, onResponse);
+        return sendRenewal(request, known, timeoutMillis, onResponse);
     }
 
     PendingRequest sendFull(CheckInRequest request, int timeoutMillis, Consumer<SessionResponse> onResponse) {
@@ -78,9 +80,9 @@ final class RenewalCompressor {
 
     /** Sends a renewal. If its handle is unknown, it was not applied, and the full check-in is sent. */
     private PendingRequest sendRenewal(
-            CheckInRequest request, long handle, int timeoutMillis, Consumer<SessionResponse> onResponse) {
+            CheckInRequest request, FullCheckIn known, int timeoutMillis, Consumer<SessionResponse> onResponse) {
         Renewal.Builder renewal = Renewal.newBuilder()
-                .setHandle(handle)
+                .setHandle(known.handle)
                 .setSeq(request.getSeq())
                 .setFencingAudience(request.getFencingAudience());
         if (request.hasHoldingEpoch()) {
@@ -95,9 +97,19 @@ final class RenewalCompressor {
                     if (response.getError().getCode() == Code.NOT_FOUND_VALUE) {
                         sendFull(request, timeoutMillis, onResponse);
                     } else {
-                        onResponse.accept(response);
+                        onResponse.accept(withReportRevision(response, known.jobReportRevision));
                     }
                 }));
+    }
+
+    /** The client has sent a complete check-in, and would repeat its jobs if the response didn't confirm them. */
+    private static SessionResponse withReportRevision(SessionResponse response, long revision) {
+        if (revision == 0 || !response.hasCheckIn()) {
+            return response;
+        }
+        return response.toBuilder()
+                .setCheckIn(response.getCheckIn().toBuilder().setJobReportRevision(revision))
+                .build();
     }
 
     private PendingRequest submit(PendingRequest pending) {
@@ -109,6 +121,7 @@ final class RenewalCompressor {
         long handle = response.getCheckIn().getHandle();
         if (handle != 0 && byInstanceRef.get(ref) == full) {
             full.handle = handle;
+            full.jobReportRevision = response.getCheckIn().getJobReportRevision();
             byHandle.put(handle, ref);
         }
     }
@@ -130,6 +143,7 @@ final class RenewalCompressor {
     private static boolean needsFullCheckIn(CheckInRequest request) {
         return request.getRelease()
                 || request.hasCheckpointWrite()
+                || request.hasPlanJobs()
                 || request.getNonce() != 0
                 || request.getSupersedesCount() != 0;
     }
@@ -143,6 +157,7 @@ final class RenewalCompressor {
                 .clearSupersedes()
                 .clearRelease()
                 .clearCheckpointWrite()
+                .clearPlanJobs()
                 .clearFencingAudience()
                 .build();
     }

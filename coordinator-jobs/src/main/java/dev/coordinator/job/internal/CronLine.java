@@ -71,10 +71,7 @@ public final class CronLine {
      * @throws IllegalArgumentException if the line is invalid, or never due
      */
     public static JobSchedule parse(String line, ZoneId zone) {
-        List<String> fields = new ArrayList<>(FIELD.matcher(withoutNickname(line.strip()))
-                .results()
-                .map(MatchResult::group)
-                .toList());
+        List<String> fields = new ArrayList<>(wordsOf(withoutNickname(line.strip())));
         if (fields.size() == 5) {
             fields.addFirst("0");
         } else if (fields.size() != 6) {
@@ -88,6 +85,10 @@ public final class CronLine {
                     "it is never due, because the month " + fields.get(4) + " has no day " + fields.get(3));
         }
         return new JobSchedule.LocalTimes(local -> cron.next(local).orElseThrow(), zone, cron.daylightSaving);
+    }
+
+    static List<String> wordsOf(String line) {
+        return FIELD.matcher(line).results().map(MatchResult::group).toList();
     }
 
     private static String withoutNickname(String line) {
@@ -109,7 +110,9 @@ public final class CronLine {
     private Optional<LocalDateTime> next(LocalDateTime after) {
         LocalDateTime time = after.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
         while (time.getYear() <= after.getYear() + MAX_YEARS) {
-            if (!isDueOn(time.toLocalDate())) {
+            if (!months.get(time.getMonthValue())) {
+                time = time.truncatedTo(ChronoUnit.DAYS).withDayOfMonth(1).plusMonths(1);
+            } else if (!isDueOn(time.toLocalDate())) {
                 time = time.truncatedTo(ChronoUnit.DAYS).plusDays(1);
             } else if (!hours.get(time.getHour())) {
                 time = time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
@@ -128,6 +131,6 @@ public final class CronLine {
         int weekday = date.getDayOfWeek().getValue();
         boolean byDay = days.get(date.getDayOfMonth());
         boolean byWeekday = weekdays.get(weekday) || weekdays.get(weekday % 7);
-        return months.get(date.getMonthValue()) && (needsDayAndWeekday ? byDay && byWeekday : byDay || byWeekday);
+        return needsDayAndWeekday ? byDay && byWeekday : byDay || byWeekday;
     }
 }

@@ -1,6 +1,10 @@
 package dev.coordinator.job.internal;
 
+import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Locale;
 
 /**
  * A job as the application declares it.
@@ -26,6 +30,63 @@ public record JobDefinition(
     public JobDefinition(
             String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted, String scheduleText) {
         this(name, schedule, catchUp, repeatsInterrupted, scheduleText, Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns a job with the default options, for a line as in a crontab that ends with its time zone.
+     *
+     * @throws IllegalArgumentException if the line is invalid
+     */
+    public static JobDefinition ofCron(String name, String line) {
+        ZonedCronLine parsed = ZonedCronLine.parse(line);
+        return new JobDefinition(
+                name, CronLine.parse(parsed.fields(), parsed.zone()), DEFAULT_CATCH_UP, false, parsed.fields());
+    }
+
+    /**
+     * Returns a job with the default options, which is due at once and then after this delay.
+     *
+     * @throws IllegalArgumentException if the delay is invalid
+     */
+    public static JobDefinition ofDelay(String name, Duration delay) {
+        return new JobDefinition(
+                name,
+                new JobSchedule.FixedDelay(checkSeconds("delay", delay), Duration.ZERO),
+                DEFAULT_CATCH_UP,
+                false,
+                "");
+    }
+
+    /**
+     * Returns this job with other options.
+     *
+     * @throws IllegalArgumentException if the time to catch up is invalid
+     */
+    public JobDefinition withOptions(Duration newCatchUp, boolean repeats) {
+        return new JobDefinition(
+                name, schedule, checkSeconds("time to catch up", newCatchUp), repeats, scheduleText, attendedSince);
+    }
+
+    private static Duration checkSeconds(String what, Duration time) {
+        if (time.compareTo(MIN_CATCH_UP) < 0 || time.compareTo(MAX_CATCH_UP) > 0 || time.toNanosPart() != 0) {
+            throw new IllegalArgumentException("the " + what + " must be whole seconds, from 1 s to 365 days, not "
+                    + time.toString().substring(2).toLowerCase(Locale.ROOT));
+        }
+        return time;
+    }
+
+    /** Returns the schedule as operators see it. */
+    public AnnouncedSchedule announced() {
+        return switch (schedule) {
+            case JobSchedule.LocalTimes times -> new AnnouncedSchedule(scheduleText, nameOf(times.zone()));
+            case JobSchedule.FixedDelay fixed ->
+                new AnnouncedSchedule(fixed.delay().toSeconds() + "s after each run", "");
+        };
+    }
+
+    /** Hosts have many names for UTC. */
+    private static String nameOf(ZoneId zone) {
+        return zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
     }
 
     public JobDefinition withAttendedSince(long second) {

@@ -10,6 +10,9 @@ public final class JobNames {
     public static final String PAUSE = "job-pause/";
     public static final String RESUME = "job-resume/";
 
+    /** The checkpoint of {@link SharedTimes}. */
+    public static final String SHARED_TIMES = "job-times";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
 
     private JobNames() {}

@@ -5,11 +5,13 @@ import java.util.regex.Pattern;
 /** Limits of a {@code JobReport}. Clients keep to them, and nodes enforce them. */
 public final class JobReportLimits {
 
-    public static final int MAX_JOBS = 32;
+    public static final int MAX_JOBS = 1_000;
     public static final int MAX_INCIDENTS = 16;
     public static final int MAX_PROBLEMS = 8;
     public static final int MAX_TITLE = 80;
     public static final int MAX_FILE = 160;
+    public static final int MAX_SCHEDULE = 256;
+    public static final int MAX_ZONE = 64;
     public static final int MAX_PROBLEM_TEXT = 400;
     public static final int MAX_ERROR_OUTPUT = 1_000;
 

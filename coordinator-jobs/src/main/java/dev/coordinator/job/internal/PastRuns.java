@@ -4,7 +4,6 @@ import static dev.coordinator.job.internal.JobJson.MAX_NUMBER;
 import static dev.coordinator.job.internal.JobJson.MAX_TIME;
 import static dev.coordinator.job.internal.JobJson.ifValid;
 import static dev.coordinator.job.internal.JobJson.number;
-import static dev.coordinator.job.internal.SpareRoom.bytes;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -13,30 +12,18 @@ import dev.coordinator.job.internal.JobRecord.Tally;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * The part of a job's record that only informs operators: its last runs, and its failed runs. No decision depends on it,
- * so it uses only room that the pool can spare, and shrinks when the pool fills up.
+ * The part of a job's record that only informs operators: its last runs, and its failed runs. No decision depends on it.
  *
  * @param runs newest first
  */
 public record PastRuns(List<PastRun> runs, Tally failed) {
 
     private static final int MAX_RUNS = 10;
-    private static final int MAX_RECORD_BYTES = 1024;
-
-    /** Lists of runs fill the 4096 bytes of a pool up to here. The rest is for other checkpoints to grow into. */
-    private static final int POOL_BYTES_FOR_RUNS = 3072;
-
-    /** The same for the counts of failed runs, which are small and more important. */
-    private static final int POOL_BYTES_FOR_COUNTS = 3840;
-
-    /** Room that is kept for each other job, because the record of a new job grows with its first run. */
-    private static final long USUAL_RECORD_BYTES = 130;
 
     private static final long KEEP_FAILED_SECONDS = Duration.ofDays(1).toSeconds();
 
@@ -122,36 +109,30 @@ public record PastRuns(List<PastRun> runs, Tally failed) {
         return new PastRuns(all, failed.plus(latest.result == RunResult.FAILED ? 1 : 0, now));
     }
 
-    /**
-     * Returns the text of the record with as much of this history as fits. The jobs of a pool get equal shares, so one
-     * that runs often doesn't displace the others.
-     */
-    public String addTo(JobRecord record, String checkpoint, Map<String, String> pool, long now) {
-        long others = checkpoint.length();
-        long ofApplication = 0;
-        int jobs = 1;
-        for (Map.Entry<String, String> each : pool.entrySet()) {
-            if (!each.getKey().equals(checkpoint)) {
-                long size = bytes(each.getKey()) + bytes(each.getValue());
-                boolean isRecord = each.getKey().startsWith(JobNames.RECORD);
-                others += isRecord ? Math.max(size, each.getKey().length() + USUAL_RECORD_BYTES) : size;
-                ofApplication += isRecord ? 0 : size;
-                jobs += isRecord ? 1 : 0;
-            }
-        }
-        long share = (POOL_BYTES_FOR_RUNS - ofApplication) / jobs - checkpoint.length();
-        long room = Math.min(MAX_RECORD_BYTES, Math.min(share, POOL_BYTES_FOR_RUNS - others));
-        for (List<PastRun> kept = new ArrayList<>(runs); !kept.isEmpty(); kept.remove(leastUseful(kept, now))) {
-            String text = toJson(record, kept);
-            if (kept.size() <= MAX_RUNS && bytes(text) <= room) {
-                return text;
-            }
-        }
-        String withCount = toJson(record, List.of());
-        return others + bytes(withCount) <= POOL_BYTES_FOR_COUNTS ? withCount : record.toJson();
+    /** Returns the history with the end of the run that it shows as open, or with that whole run if it lists none. */
+    PastRuns withEnd(EndedRun end, String instance, long now) {
+        List<PastRun> earlier = new ArrayList<>(runs);
+        PastRun open = !runs.isEmpty() && runs.getFirst().due == end.due()
+                ? earlier.removeFirst()
+                : PastRun.open(end.due(), Math.max(0, now - end.millis() / 1000), instance, false);
+        return new PastRuns(earlier, failed)
+                .with(open.ended(end.result(), OptionalLong.of(end.millis()), end.exitStatus()), now);
     }
 
-    /** Returns the index of the oldest run, but spares the latest failure for a day while any other old run is left. */
+    PastRuns withoutRuns() {
+        return new PastRuns(List.of(), failed);
+    }
+
+    /** Returns the text of the record with this history. */
+    public String addTo(JobRecord record, long now) {
+        List<PastRun> kept = new ArrayList<>(runs);
+        while (kept.size() > MAX_RUNS) {
+            kept.remove(leastUseful(kept, now));
+        }
+        return toJson(record, kept);
+    }
+
+    /** Returns the index of the oldest run, but spares the latest failure for a day. */
     private static int leastUseful(List<PastRun> runs, long now) {
         int oldest = runs.size() - 1;
         Optional<PastRun> failure =
@@ -159,7 +140,7 @@ public record PastRuns(List<PastRun> runs, Tally failed) {
         boolean isSpared = failure.filter(run -> runs.indexOf(run) == oldest)
                 .filter(run -> now - run.started - run.millis.orElse(0) / 1000 < KEEP_FAILED_SECONDS)
                 .isPresent();
-        return isSpared && oldest > 1 ? oldest - 1 : oldest;
+        return isSpared ? oldest - 1 : oldest;
     }
 
     private String toJson(JobRecord record, List<PastRun> kept) {

@@ -20,8 +20,7 @@ import java.util.Optional;
  *
  * <p>The methods that make a request return the checkpoints to change; none if the request is in effect already.
  *
- * <p>A request never gives way to another write, because the job would then ignore it. A pause takes 47 bytes, plus the
- * names of the job and the operator, and the reason. A resume has room for nine pauses. A further one is merged with
+ * <p>A resume has room for nine pauses. A further one is merged with
  * the last, so the due times between those two are skipped as well.
  *
  * @param checkpoints all those of the job's pool
@@ -30,9 +29,6 @@ public record PendingRequests(Map<String, String> checkpoints, String job) {
 
     private static final int MAX_NOTE_CHARACTERS = 80;
     private static final int MAX_EARLIER_PAUSES = 8;
-
-    /** In a fuller pool a pause omits its author and reason, because the records need the room. */
-    private static final int MAX_BYTES_FOR_NOTES = SpareRoom.POOL_BYTES * 3 / 4;
 
     public record JobPause(long at, String by, String reason) {}
 
@@ -82,12 +78,11 @@ public record PendingRequests(Map<String, String> checkpoints, String job) {
     }
 
     public Map<String, String> pause(String by, String reason, long nowSeconds) {
-        boolean hasRoom = SpareRoom.bytes(checkpoints) <= MAX_BYTES_FOR_NOTES;
         JsonObject pause = new JsonObject();
         pause.addProperty("at", nowSeconds);
         // Even when empty, these make a pause larger than the resume that replaces it. So a resume always has room.
-        pause.addProperty("by", hasRoom ? shortened(by) : "");
-        pause.addProperty("reason", hasRoom ? shortened(reason) : "");
+        pause.addProperty("by", shortened(by));
+        pause.addProperty("reason", shortened(reason));
         return has(PAUSE) ? Map.of() : Map.of(PAUSE + job, pause.toString());
     }
 

@@ -36,7 +36,8 @@ final class ScenarioJobs {
                 throw clause.unknown();
             }
             Background background = new Background(clause.number("an epoch"), 1, due, due);
-            return jobs.add(new ReportedJob(job, JobOrigin.UNKNOWN, 0, true, Optional.of(background)));
+            return jobs.add(new ReportedJob(
+                    job, JobOrigin.UNKNOWN, ReportedJobs.ShownSchedule.UNKNOWN, 0, true, Optional.of(background)));
         }
         for (RunOutcome outcome : List.of(RunOutcome.FAILED, RunOutcome.INTERRUPTED, RunOutcome.MISSED)) {
             if (clause.accept("reporting", outcome.name().toLowerCase(Locale.ROOT))) {

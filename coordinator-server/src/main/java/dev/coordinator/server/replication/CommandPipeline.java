@@ -4,7 +4,6 @@ import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.InitialPolicy;
-import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.outbox.DeliveryProgressUpdate;
@@ -95,9 +94,6 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     private volatile boolean stalled;
 
     private volatile int window = MAX_IN_FLIGHT_BATCHES;
-
-    /** The last batch with commands that this node has appended, until it is applied. */
-    private @Nullable InFlightBatch lastWithCommands;
 
     private List<Command> initialPolicy = List.of();
     private long queuedSinceNanos;
@@ -530,42 +526,11 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
                     && leaderRoute instanceof LeaderRoute.Local local) {
                 local.routeState().markCommitNotifyPending();
             }
-            retryUpdates(batch);
             batchEnded(batch);
             others = announced ? Optional.of(connectedPeers()) : Optional.empty();
         }
         others.ifPresent(
                 peers -> peers.broadcast(PeerMessageCodec.encode(new PeerMessage.Announcement(entry.index(), urgent))));
-    }
-
-    /**
-     * Repeats the updates of an applied batch that need room; see {@link UpdateRetry}. If another command for the pool may
-     * come first in the log, the amendment may be outdated, and the original update is queued again. Under the lock.
-     */
-    private void retryUpdates(InFlightBatch batch) {
-        boolean isLast = batch.equals(lastWithCommands);
-        if (isLast) {
-            lastWithCommands = null;
-        }
-        List<UpdateRetry> retries = batch.takeRetries();
-        if (retries.isEmpty()) {
-            return;
-        }
-        Map<PoolName, PendingCommand> next = new LinkedHashMap<>();
-        for (UpdateRetry retry : retries) {
-            if (isLast
-                    && leaderRoute.equals(batch.route())
-                    && !next.containsKey(retry.amended().pool())) {
-                next.put(retry.amended().pool(), retry.pending());
-            } else {
-                enqueue(retry.rejected(), Urgency.NOW);
-            }
-        }
-        if (!next.isEmpty()) {
-            next.values().forEach(commandQueue::reserve);
-            append(batch.route(), List.copyOf(next.values()), SystemUpdates.NONE);
-        }
-        dispatch();
     }
 
     /**
@@ -726,9 +691,6 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
                 this, local, clock.nextTimestamp(lastAppliedTime), commands, systemUpdates, time.nanoTime());
         local.routeState().batchSent(!commands.isEmpty());
         local.inFlightBatches().add(batch);
-        if (!commands.isEmpty()) {
-            lastWithCommands = batch;
-        }
         connectedLog().append(local.term(), LogEntryCodec.encode(batch.logEntry()), batch);
     }
 

@@ -117,15 +117,7 @@ final class CommandQueue {
             turns.add(senderQueue);
         }
         senderQueue.queue.add(pendingCommand);
-        reserve(pendingCommand);
-    }
-
-    /** Counts a command towards the limits until {@link #release}, also one that is appended without being queued. */
-    void reserve(PendingCommand pendingCommand) {
-        senderQueues
-                .computeIfAbsent(pendingCommand.quotaKey(), SenderQueue::new)
-                .queueUsage
-                .add(pendingCommand);
+        senderQueue.queueUsage.add(pendingCommand);
         usageOfClass(pendingCommand.quotaKey()).add(pendingCommand);
     }
 

@@ -4,7 +4,6 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
-import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.outbox.DeliveryProgressUpdate;
@@ -15,11 +14,8 @@ import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Batch that was appended to the log and has not been applied yet. */
 final class InFlightBatch implements Proposal {
@@ -32,10 +28,6 @@ final class InFlightBatch implements Proposal {
     private final long closedNanos;
     /** A stalled node fails its batches, and may apply them later. */
     private boolean answered;
-    /** Positions of the commands whose callers wait for a second attempt instead. */
-    private final BitSet retried = new BitSet(0);
-
-    private List<UpdateRetry> possibleRetries = List.of();
 
     private long committedNanos;
 
@@ -95,21 +87,7 @@ final class InFlightBatch implements Proposal {
                 || commands.stream().anyMatch(each -> each.command() instanceof Command.Barrier);
     }
 
-    /** Notes the rejected updates that would fit. Called on the apply thread, right after this batch was applied. */
-    void findRetries(List<CommandResult> results, Function<PoolName, Map<String, String>> stored) {
-        possibleRetries = UpdateRetry.allOf(commands, results, stored);
-    }
-
-    /** Hands the callers of these updates over, unless they have received a failure already. */
-    synchronized List<UpdateRetry> takeRetries() {
-        if (answered) {
-            return List.of();
-        }
-        possibleRetries.forEach(retry -> retried.set(retry.position()));
-        return possibleRetries;
-    }
-
-    /** Returns true only once. No caller is handed over afterwards. */
+    /** Returns true only once. */
     private synchronized boolean claimCallers() {
         boolean isFirst = !answered;
         answered = true;
@@ -123,9 +101,7 @@ final class InFlightBatch implements Proposal {
         }
         List<CommandResult> commandResults = entry.commandResults();
         for (int i = 0; i < commandResults.size(); i++) {
-            if (!retried.get(i)) {
-                commands.get(i).completed(entry.index(), commandResults.get(i));
-            }
+            commands.get(i).completed(entry.index(), commandResults.get(i));
         }
         systemUpdates.applied(entry.roster());
     }
@@ -134,11 +110,7 @@ final class InFlightBatch implements Proposal {
         if (!claimCallers()) {
             return;
         }
-        for (int i = 0; i < commands.size(); i++) {
-            if (!retried.get(i)) {
-                commands.get(i).failed(commandFailure);
-            }
-        }
+        commands.forEach(command -> command.failed(commandFailure));
         systemUpdates.callback().failed(commandFailure);
     }
 

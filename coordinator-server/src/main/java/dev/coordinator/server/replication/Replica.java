@@ -2,13 +2,11 @@ package dev.coordinator.server.replication;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.coordinator.lease.Change;
-import dev.coordinator.lease.CheckpointsView;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.IncrementalSnapshot;
 import dev.coordinator.lease.LeaseStateMachine.RenewalListener;
-import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -33,7 +31,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -155,15 +152,7 @@ public final class Replica implements ReplicatedStateMachine {
         } finally {
             stateLock.unlock();
         }
-        batch.ifPresent(own -> own.findRetries(applied.commandResults(), this::checkpointsOf));
         listeners.forEach(listener -> listener.applied(applied));
-    }
-
-    private Map<String, String> checkpointsOf(PoolName pool) {
-        return query(state -> state.checkpoints(pool))
-                .result()
-                .<Map<String, String>>map(CheckpointsView::values)
-                .orElse(Map.of());
     }
 
     private AppliedEntry apply(

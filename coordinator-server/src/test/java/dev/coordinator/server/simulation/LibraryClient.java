@@ -315,7 +315,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         ReportedJobs.JobOrigin origin = ReportedJobs.JobOrigin.UNKNOWN;
         ReportedJobs.Background background = new ReportedJobs.Background(lastEpoch, 1, seq, seq);
         return new ReportedJobs(
-                List.of(new ReportedJobs.ReportedJob("job", origin, 0, true, Optional.of(background))),
+                List.of(new ReportedJobs.ReportedJob(
+                        "job", origin, ReportedJobs.ShownSchedule.UNKNOWN, 0, true, Optional.of(background))),
                 List.of(new JobEvent(
                         "job",
                         origin,

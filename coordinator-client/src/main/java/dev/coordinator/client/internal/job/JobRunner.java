@@ -40,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -84,7 +83,7 @@ public final class JobRunner {
     private Optional<RunStart> started = Optional.empty();
     private long startedNanos;
     /** Write that ends or takes back the started run. It is sent again while the checkpoint still shows that start. */
-    private Optional<Function<Checkpoints, Map<String, String>>> ending = Optional.empty();
+    private Optional<Map<String, String>> ending = Optional.empty();
 
     /** The checkpoints as last read. */
     private Checkpoints known = Checkpoints.NONE;
@@ -215,12 +214,10 @@ public final class JobRunner {
         if (current.isEmpty()) {
             return NO_WRITE;
         }
-        boolean hasChanged = !current.get().equals(known);
         known = current.get();
         Optional<String> stored = known.get(job.checkpoint());
-        // Not the text, because another write may have shortened the list of runs.
         if (ending.isPresent() && stored.flatMap(JobRecord::parse).equals(started.map(RunStart::record))) {
-            return commit(membership, epoch, ending.get().apply(known));
+            return commit(membership, epoch, ending.get());
         }
         PendingRequests requests = new PendingRequests(known.values(), job.name());
         Optional<JobStep> step =
@@ -231,9 +228,6 @@ public final class JobRunner {
         }
         if (step.isPresent()) {
             return commitStep(membership, epoch, step.get(), stored.orElse(""), now.getEpochSecond());
-        }
-        if (hasChanged) {
-            return shrinkHistory(membership, epoch, stored.orElseThrow());
         }
         idleIn = Optional.of(epoch);
         return NO_WRITE;
@@ -258,7 +252,7 @@ public final class JobRunner {
         if (record.run().result() == RunResult.RUNNING) {
             PastRun run =
                     PastRun.open(record.run().due(), now, membership.member().instanceId(), step.isRequested());
-            String text = text(record, earlier.with(run, now), known);
+            String text = text(record, earlier.with(run, now));
             boolean mayRunInPause = step.followed().contains(JobNames.RUN);
             BooleanSupplier isForbidden = () -> {
                 Checkpoints latest = read(membership, epoch).orElse(known);
@@ -270,7 +264,7 @@ public final class JobRunner {
             }));
             values.put(job.checkpoint(), text);
         } else {
-            values.put(job.checkpoint(), text(record, earlier, known));
+            values.put(job.checkpoint(), text(record, earlier));
         }
         reports = step.reports();
         // An interruption is certain, and travels with the write. Which runs are missed is decided only by its success.
@@ -290,15 +284,6 @@ public final class JobRunner {
                 .findFirst()
                 .map(run -> incident.toBuilder().setInstanceId(run.instance()).build())
                 .orElse(incident);
-    }
-
-    /** Gives back room that new jobs or other checkpoints need, without waiting for the next run. */
-    private CompletableFuture<?> shrinkHistory(Membership membership, Epoch epoch, String stored) {
-        PastRuns history = PastRuns.parse(stored);
-        String text = text(JobRecord.parse(stored).orElseThrow(), history, known);
-        return PastRuns.parse(text).equals(history)
-                ? NO_WRITE
-                : commit(membership, epoch, Map.of(job.checkpoint(), text));
     }
 
     /** Commits the end of the run. The future never fails. */
@@ -364,9 +349,8 @@ public final class JobRunner {
         JobRecord end = JobPlanner.finish(
                 job, started.orElseThrow().record(), succeeded, time.instant().getEpochSecond());
         PastRuns history = historyAfterRun(end.run().result(), status);
-        ending = Optional.of(pool -> Map.of(job.checkpoint(), text(end, history, pool)));
-        return commit(
-                membership, epoch, ending.get().apply(read(membership, epoch).orElse(known)));
+        ending = Optional.of(Map.of(job.checkpoint(), text(end, history)));
+        return commit(membership, epoch, ending.get());
     }
 
     /**
@@ -375,8 +359,7 @@ public final class JobRunner {
      */
     public CompletableFuture<?> interrupt(Membership membership, Epoch epoch, int exitStatus) {
         PastRuns history = historyAfterRun(RunResult.INTERRUPTED, OptionalInt.of(exitStatus));
-        String text = text(
-                started.orElseThrow().record(), history, read(membership, epoch).orElse(known));
+        String text = text(started.orElseThrow().record(), history);
         return commit(membership, epoch, Map.of(job.checkpoint(), text));
     }
 
@@ -410,9 +393,8 @@ public final class JobRunner {
         JobRecord record = JobPlanner.skip(
                 start.record(),
                 JobRecord.parse(start.undo().getOrDefault(job.checkpoint(), "")).orElseThrow());
-        ending = Optional.of(pool -> Map.of(job.checkpoint(), text(record, start.earlier(), pool)));
-        return commit(
-                membership, epoch, ending.get().apply(read(membership, epoch).orElse(known)));
+        ending = Optional.of(Map.of(job.checkpoint(), text(record, start.earlier())));
+        return commit(membership, epoch, ending.get());
     }
 
     /** Deletes the record and the requests of a job that no longer exists. The future never fails. */
@@ -452,7 +434,7 @@ public final class JobRunner {
             // committed first.
             if (start.get().isForbidden().getAsBoolean()) {
                 start.get().takeBack().run();
-                ending = Optional.of(pool -> start.get().undo());
+                ending = Optional.of(start.get().undo());
                 return Optional.empty();
             }
         }
@@ -468,9 +450,8 @@ public final class JobRunner {
         return start.earlier().with(run, time.instant().getEpochSecond());
     }
 
-    private String text(JobRecord record, PastRuns history, Checkpoints pool) {
-        return history.addTo(
-                record, job.checkpoint(), pool.values(), time.instant().getEpochSecond());
+    private String text(JobRecord record, PastRuns history) {
+        return history.addTo(record, time.instant().getEpochSecond());
     }
 
     private static Optional<Checkpoints> read(Membership membership, Epoch epoch) {

@@ -166,7 +166,7 @@ public final class UnnamedJobs {
         String before = stored.get(job.checkpoint()).orElse("");
         return JobRecord.parse(before).equals(Optional.of(record))
                 ? before
-                : PastRuns.parse(before).addTo(record, job.checkpoint(), stored.values(), now.getEpochSecond());
+                : PastRuns.parse(before).addTo(record, now.getEpochSecond());
     }
 
     /**

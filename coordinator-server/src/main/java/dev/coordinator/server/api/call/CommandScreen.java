@@ -6,8 +6,11 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.ReportedJobs;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
+import dev.coordinator.server.replication.ActiveRules;
 import dev.coordinator.server.replication.CommandSubmitter;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
@@ -25,14 +28,14 @@ public final class CommandScreen {
 
     private final CallerNames callerNames = new CallerNames();
     private final CommandSubmitter log;
-
+    private final ActiveRules rules;
     private final DefaultLease defaultLease;
     private final Consumer<CheckpointResult.WriteOutcome> writeMeter;
 
     public CommandScreen(
             StateAccess access, DefaultLease defaultLease, Consumer<CheckpointResult.WriteOutcome> writeMeter) {
         this.log = access.commandSubmitter();
-
+        this.rules = new ActiveRules(access.stateReader());
         this.defaultLease = defaultLease;
         this.writeMeter = writeMeter;
     }
@@ -44,7 +47,7 @@ public final class CommandScreen {
     void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
         switch (command) {
             case Command.CheckIn checkIn ->
-                submitCheckIn(caller, checkIn.withAccount(callerNames.accountOf(caller)), urgency, callback);
+                submitWhenRulesAreKnown(caller, checkIn.withAccount(callerNames.accountOf(caller)), urgency, callback);
             case Command.SetPoolSettings set ->
                 log.submit(caller.quotaKey(), set.withAccount(callerNames.accountOf(caller)), urgency, callback);
             case Command.UpdateCheckpoints update ->
@@ -61,9 +64,23 @@ public final class CommandScreen {
         }
     }
 
+    private void submitWhenRulesAreKnown(
+            Caller caller, Command.CheckIn checkIn, Urgency urgency, CommandCallback callback) {
+        if (checkIn.jobs().isEmpty()) {
+            submitCheckIn(caller, checkIn, urgency, callback);
+        } else {
+            rules.readVersion(
+                    RulesVersion.V11, false, callback::failed, () -> submitCheckIn(caller, checkIn, urgency, callback));
+        }
+    }
+
     private void submitCheckIn(Caller caller, Command.CheckIn checkIn, Urgency urgency, CommandCallback callback) {
         long stated = checkIn.attributes().leaseTtlMillis();
-        if (checkIn.write().isEmpty() && stated == 0 && defaultLease.millis() == 0) {
+        ReportedJobs jobs = checkIn.jobs().isEmpty() || rules.isAtLeast(RulesVersion.V11)
+                ? checkIn.jobs()
+                : checkIn.jobs().knownTo(RulesVersion.V10);
+        boolean losesJobs = !jobs.equals(checkIn.jobs());
+        if (checkIn.write().isEmpty() && stated == 0 && defaultLease.millis() == 0 && !losesJobs) {
             log.submit(caller.quotaKey(), checkIn, urgency, callback);
             return;
         }
@@ -71,6 +88,7 @@ public final class CommandScreen {
                 checkIn.write().flatMap(write -> PoolCheckpoints.rejectionOf(write.values()));
         String notice = stated == 0 ? "" : denial(caller, checkIn);
         Command screened = (rejection.isEmpty() ? checkIn : checkIn.withWrite(Optional.empty()))
+                .withJobs(jobs)
                 .withLeaseTtl(notice.isEmpty() ? stated : 0, defaultLease.millis());
         log.submit(caller.quotaKey(), screened, urgency, new CommandCallback() {
             @Override
@@ -78,7 +96,7 @@ public final class CommandScreen {
                 callback.completed(
                         logIndex,
                         result instanceof CommandResult.CheckInResult checkedIn
-                                ? amended(checkedIn, rejection, notice)
+                                ? amended(checkedIn, rejection, notice, losesJobs)
                                 : result);
             }
 
@@ -99,15 +117,18 @@ public final class CommandScreen {
     }
 
     /**
-     * A check-in that lost its stated lease gets no handle, because renewals would repeat it without. So the lease applies
-     * as soon as the caller has the permission.
+     * A check-in that lost its stated lease or a part of its report gets no handle, because renewals would repeat it
+     * without. So that part applies as soon as the obstacle is gone.
      */
     private CommandResult amended(
-            CommandResult.CheckInResult result, Optional<CheckpointResult> rejection, String notice) {
+            CommandResult.CheckInResult result,
+            Optional<CheckpointResult> rejection,
+            String notice,
+            boolean losesJobs) {
         CheckInExtras extras = rejection.map(result.extras()::withWrite).orElse(result.extras());
         extras.write().ifPresent(write -> writeMeter.accept(write.outcome()));
         return notice.isEmpty()
-                ? result.with(extras, result.renewalHandle())
+                ? result.with(extras, losesJobs ? RenewalHandle.NONE : result.renewalHandle())
                 : result.with(extras.withLeaseTtlNotice(notice), RenewalHandle.NONE);
     }
 }

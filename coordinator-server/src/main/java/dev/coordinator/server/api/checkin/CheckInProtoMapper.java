@@ -78,6 +78,7 @@ public record CheckInProtoMapper(String clusterId, CheckInJitter checkInJitter) 
                             .setOutcome(EnumProtoMapper.outcome(result.outcome()))
                             .setMessage(result.message())));
             message.setLeaseTtlNotice(extras.leaseTtlNotice());
+            message.setJobReportRevision(extras.jobReportRevision());
             message.setBudgetNotice(extras.budgetNotice());
             if (!extras.jobOrders().equals(JobOrders.NONE)) {
                 message.setJobRequests(JobMessages.requests(extras.jobOrders()));

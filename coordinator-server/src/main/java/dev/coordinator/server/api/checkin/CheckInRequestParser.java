@@ -71,6 +71,9 @@ public record CheckInRequestParser(boolean mayCreatePool, LimitMeter meter) {
         violations.requireUnsigned("holding_epoch", request.getHoldingEpoch());
         validateAttributes(request, violations);
         FencingTokenIssuer.validateAudience(request.getFencingAudience(), violations);
+        if (request.hasJobReport() || request.hasPlanJobs()) {
+            JobDefinitionParser.validate(request, violations);
+        }
         if (!violations.isEmpty()) {
             meter.reached(LimitKind.FIELDS);
         }

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.checkin;
 
 import com.google.protobuf.Timestamp;
+import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.lease.InstanceId;
@@ -12,6 +13,7 @@ import dev.coordinator.lease.ReportedJobs.JobOrigin;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
+import dev.coordinator.lease.ReportedJobs.ShownSchedule;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.v1.BackgroundRuns;
 import dev.coordinator.v1.HostProblem;
@@ -26,7 +28,8 @@ import java.util.OptionalInt;
 
 /**
  * Parser of the report about jobs in a check-in. A report only informs operators, and must not cost a lease. So what is
- * invalid, unknown or beyond a limit is shortened or dropped, and never rejected.
+ * invalid, unknown or beyond a limit is shortened or dropped, and never rejected. {@link JobDefinitionParser} has
+ * checked the schedules that a node plans.
  */
 final class JobReportParser {
 
@@ -34,8 +37,8 @@ final class JobReportParser {
 
     static ReportedJobs parse(JobReport report) {
         List<ReportedJob> jobs = report.getJobsList().stream()
-                .filter(job -> JobNames.isValid(job.getName()))
                 .limit(JobReportLimits.MAX_JOBS)
+                .filter(job -> JobNames.isValid(job.getName()))
                 .map(JobReportParser::job)
                 .toList();
         return new ReportedJobs(
@@ -47,7 +50,9 @@ final class JobReportParser {
                 report.getProblemsList().stream()
                         .flatMap(problem -> problem(problem).stream())
                         .limit(JobReportLimits.MAX_PROBLEMS)
-                        .toList());
+                        .toList(),
+                report.getRevision(),
+                report.getOmitRecords());
     }
 
     private static ReportedJob job(JobDescription job) {
@@ -60,6 +65,7 @@ final class JobReportParser {
                         JobReportLimits.firstOf(source.getTitle(), JobReportLimits.MAX_TITLE),
                         JobReportLimits.lastOf(source.getFile().replace('\n', ' '), JobReportLimits.MAX_FILE),
                         Math.max(0, source.getLine())),
+                schedule(job),
                 Math.max(0, job.getTimeLimitMs()),
                 job.getStoppable(),
                 hasBackground
@@ -69,6 +75,16 @@ final class JobReportParser {
                                 runs.getFirstDue().getSeconds(),
                                 runs.getLastDue().getSeconds()))
                         : Optional.empty());
+    }
+
+    private static ShownSchedule schedule(JobDescription job) {
+        AnnouncedSchedule schedule = JobDefinitionParser.isPlannedByNode(job)
+                ? JobDefinitionParser.parse(job).announced()
+                : new AnnouncedSchedule(
+                        job.getSchedule().getText(), job.getSchedule().getTimeZone());
+        return new ShownSchedule(
+                JobReportLimits.firstOf(schedule.text(), JobReportLimits.MAX_SCHEDULE),
+                JobReportLimits.firstOf(schedule.zone(), JobReportLimits.MAX_ZONE));
     }
 
     private static Optional<JobEvent> event(JobIncident incident, List<ReportedJob> jobs) {
@@ -132,7 +148,7 @@ final class JobReportParser {
                 known, JobReportLimits.firstOf(problem.getText(), JobReportLimits.MAX_PROBLEM_TEXT)));
     }
 
-    private static boolean isValid(Timestamp time) {
+    static boolean isValid(Timestamp time) {
         return time.getSeconds() > 0 && time.getSeconds() <= JobReportLimits.MAX_TIME;
     }
 }

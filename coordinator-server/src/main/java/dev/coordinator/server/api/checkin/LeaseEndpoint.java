@@ -3,12 +3,14 @@ package dev.coordinator.server.api.checkin;
 import dev.coordinator.common.net.FairQuota;
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.api.access.AuthInterceptor;
 import dev.coordinator.server.api.call.ApiErrors;
 import dev.coordinator.server.api.call.CallExecutors;
 import dev.coordinator.server.api.call.Caller;
 import dev.coordinator.server.api.call.CommandDispatcher;
+import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.call.ReplicationErrors;
 import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
@@ -21,11 +23,13 @@ import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.LeaveResponse;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /** gRPC service for check-ins, leaves and sessions. Ends all sessions when the node stops. */
 public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
@@ -52,7 +56,12 @@ public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
             StateReader state,
             AuthInterceptor authInterceptor,
             LimitMeter meter,
-            Time time) {}
+            Time time) {
+
+        JobPlanning jobPlanning() {
+            return new JobPlanning(state, time);
+        }
+    }
 
     public LeaseEndpoint(CheckInServices services, ApiLimits limits, CallExecutors executors) {
         this.services = services;
@@ -63,21 +72,41 @@ public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
 
     @Override
     public void checkIn(CheckInRequest request, StreamObserver<CheckInResponse> observer) {
-        CommandDispatcher commands = services.commands();
+        Responder<CheckInResponse> responder = Responder.to(observer, executors);
+        Validated<? extends Command> parsed = services.commands()
+                .checkRate(Caller.current().quotaKey(), services.parser().parse(request));
+        if (request.hasPlanJobs() && parsed instanceof Validated.Valid<? extends Command>(Command.CheckIn checkIn)) {
+            Context call = Context.current();
+            services.jobPlanning()
+                    .plan(
+                            request,
+                            checkIn,
+                            planned -> call.run(() -> submit(
+                                    request, new Validated.Valid<>(planned.command()), responder, planned::addTo)));
+        } else {
+            submit(request, parsed, responder, UnaryOperator.identity());
+        }
+    }
+
+    private void submit(
+            CheckInRequest request,
+            Validated<? extends Command> command,
+            Responder<CheckInResponse> responder,
+            UnaryOperator<CheckInResponse> withPlan) {
         FencingTokenIssuer tokens = services.tokenIssuer();
         CheckInProtoMapper protoMapper = services.protoMapper();
         FencingTokenIssuer.TokenRequest requested = tokens.tokenRequest(request.getFencingAudience());
-        commands.submitAsync(
-                commands.checkRate(
-                        Caller.current().quotaKey(), services.parser().parse(request)),
-                ReplicationErrors.RetryAdvice.WITH_HIGHER_SEQ,
-                Responder.to(observer, executors),
-                CommandResult.CheckInResult.class,
-                (logIndex, result, responder) -> tokens.issue(
-                        requested,
-                        result,
-                        token -> responder.send(() ->
-                                protoMapper.toCheckInResponse(logIndex, request.getHoldingEpoch(), result, token))));
+        services.commands()
+                .submitAsync(
+                        command,
+                        ReplicationErrors.RetryAdvice.WITH_HIGHER_SEQ,
+                        responder,
+                        CommandResult.CheckInResult.class,
+                        (logIndex, result, _) -> tokens.issue(
+                                requested,
+                                result,
+                                token -> responder.send(() -> withPlan.apply(protoMapper.toCheckInResponse(
+                                        logIndex, request.getHoldingEpoch(), result, token)))));
     }
 
     @Override

@@ -22,6 +22,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.Urgency;
+import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Nudge;
 import dev.coordinator.v1.NudgeReason;
 import dev.coordinator.v1.SessionRequest;
@@ -34,6 +35,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Stream of check-ins from a client, and of responses and nudges to it.
@@ -171,10 +173,14 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
                 requestFinished(id);
                 sendError(id, status);
             }
-            case Validated.Valid(Command command) -> {
-                Duration timeout = Duration.ofMillis(Integer.toUnsignedLong(request.getTimeoutMs()));
-                submit(id, command, timeout, services.tokenIssuer().tokenRequest(request));
-            }
+            case Validated.Valid(Command.CheckIn checkIn)
+            when request.getCheckIn().hasPlanJobs() ->
+                services.jobPlanning()
+                        .plan(
+                                request.getCheckIn(),
+                                checkIn,
+                                planned -> executor.run(() -> submit(request, planned.command(), planned::addTo)));
+            case Validated.Valid(Command command) -> submit(request, command, UnaryOperator.identity());
         }
     }
 
@@ -202,7 +208,13 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         return urgency.isNow() || inFlight.size() <= MAX_IN_FLIGHT_FOR_ROUTINE ? urgency : Urgency.SOON;
     }
 
-    private void submit(long id, Command command, Duration timeout, FencingTokenIssuer.TokenRequest requested) {
+    private void submit(SessionRequest request, Command command, UnaryOperator<CheckInResponse> withPlan) {
+        if (ended) {
+            return;
+        }
+        long id = request.getId();
+        Duration timeout = Duration.ofMillis(Integer.toUnsignedLong(request.getTimeoutMs()));
+        FencingTokenIssuer.TokenRequest requested = services.tokenIssuer().tokenRequest(request);
         if (command instanceof Command.CheckIn checkIn && !reserve(instanceOf(checkIn))) {
             requestFinished(id);
             services.meter().reached(LimitKind.SESSION_INSTANCES);
@@ -218,8 +230,8 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
                         .issue(
                                 requested,
                                 commandResult,
-                                token -> executor.run(() ->
-                                        Session.this.commandDecided(id, command, logIndex, commandResult, token)));
+                                token -> executor.run(() -> Session.this.commandDecided(
+                                        id, command, logIndex, commandResult, token, withPlan)));
             }
 
             @Override
@@ -242,7 +254,8 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
             Command command,
             long logIndex,
             CommandResult commandResult,
-            FencingTokenIssuer.IssuedToken token) {
+            FencingTokenIssuer.IssuedToken token,
+            UnaryOperator<CheckInResponse> withPlan) {
         if (ended) {
             return;
         }
@@ -250,8 +263,8 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         if (commandResult instanceof CommandResult.CheckInResult checkedIn) {
             CommandResult.CheckInResult shown = updateInstance(logIndex, command, checkedIn);
             send(response(id)
-                    .setCheckIn(
-                            services.protoMapper().toCheckInResponse(logIndex, holdingEpochOf(command), shown, token))
+                    .setCheckIn(withPlan.apply(
+                            services.protoMapper().toCheckInResponse(logIndex, holdingEpochOf(command), shown, token)))
                     .build());
         } else if (commandResult instanceof CommandResult.Left left && command instanceof Command.Leave leave) {
             instances.remove(new InstanceKey(leave.pool(), leave.instance()), leave.incarnation());

@@ -212,8 +212,7 @@ public final class JobEndpoint {
             throw new ApiException(Code.FAILED_PRECONDITION, "job " + key.job() + which, "JOB_NOT_RUNNING");
         }
         if (!job.getStoppable()) {
-            throw notOperable("the primary can't stop a run of job " + key.job()
-                    + ". That needs 'coordctl cron' or 'coordctl run'");
+            throw notOperable("the primary can't stop a run of job " + key.job() + ". Upgrade its client library");
         }
         execute(
                 key.pool(),
@@ -288,8 +287,9 @@ public final class JobEndpoint {
     private static void requireOperable(JobAction action, PoolView pool, JobStatus status) {
         String job = "job " + status.name();
         if (action != JobAction.RESUME && status.silentPrimary().isPresent()) {
-            throw notOperable("the primary " + status.silentPrimary().get() + " would ignore this request for " + job
-                    + ": it doesn't announce its jobs. Stop it, or run the job with 'coordctl run' or 'coordctl cron'");
+            throw notOperable(
+                    "the primary " + status.silentPrimary().get() + " would ignore this request for " + job
+                            + ": it doesn't announce its jobs. Stop it, or schedule the job with a client library or 'coordctl'");
         }
         if (action != JobAction.RUN) {
             return;
@@ -344,9 +344,7 @@ public final class JobEndpoint {
     }
 
     private Optional<JobStatus> status(PoolView pool, JobKey key) {
-        return JobStatus.allOf(pool, time.millis()).stream()
-                .filter(status -> status.name().equals(key.job()))
-                .findFirst();
+        return JobStatus.of(pool, key.job(), time.millis());
     }
 
     private Job withFindings(PoolView pool, JobStatus status) {

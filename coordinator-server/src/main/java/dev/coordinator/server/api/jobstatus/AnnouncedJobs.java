@@ -2,19 +2,24 @@ package dev.coordinator.server.api.jobstatus;
 
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolJobs.LabelledInstance;
 import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.ReportedJobs;
+import dev.coordinator.lease.ReportedJobs.ReportedJob;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The jobs that the instances of a pool announce in their labels; see {@code docs/reference/job-records.md}. */
+/** The jobs that the instances of a pool announce in their reports and labels; see {@code docs/reference/job-records.md}. */
 final class AnnouncedJobs {
 
     /** The primary first, then the other live instances. */
@@ -25,43 +30,64 @@ final class AnnouncedJobs {
     /**
      * An instance with its announcement.
      *
-     * @param labelText empty if it announces nothing; such an instance may have any job, and follows no request
+     * @param isUnlisted whether it has jobs that it doesn't name
      */
     private record Announcer(
-            String id, boolean live, String labelText, Map<String, AnnouncedSchedule> jobs, String file, String zone) {
+            String id,
+            boolean live,
+            boolean isUnlisted,
+            Map<String, AnnouncedSchedule> jobs,
+            String file,
+            String zone) {
 
+        /** Such an instance may have any job, and follows no request. */
         boolean isSilent() {
-            return labelText.isEmpty();
+            return !isUnlisted && jobs.isEmpty();
         }
 
         boolean lacks(String job) {
-            return !isSilent() && !labelText.equals(JobLabels.UNLISTED) && !jobs.containsKey(job);
+            return !isUnlisted && !jobs.isEmpty() && !jobs.containsKey(job);
         }
     }
 
     AnnouncedJobs(PoolView pool) {
+        Map<InstanceId, ReportedJobs> reports = new HashMap<>();
+        pool.jobs().reports().forEach(each -> reports.put(each.instance(), each.report()));
         // Most instances of a pool have the same text.
         Map<String, Map<String, AnnouncedSchedule>> parsed = new HashMap<>();
-        primary = pool.primary()
-                .map(view -> announcer(new LabelledInstance(view.instance(), true, view.labels()), parsed));
+        Function<LabelledInstance, Announcer> read =
+                instance -> announcer(instance, reports.getOrDefault(instance.id(), ReportedJobs.NONE), parsed);
+        primary = pool.primary().map(view -> read.apply(new LabelledInstance(view.instance(), true, view.labels())));
         primary.ifPresent(announcers::add);
         pool.jobInstances().stream()
                 .filter(each -> primary.isEmpty()
                         || !primary.get().id().equals(each.id().value()))
                 .sorted(Comparator.comparing(each -> !each.live()))
-                .forEach(each -> announcers.add(announcer(each, parsed)));
+                .forEach(each -> announcers.add(read.apply(each)));
     }
 
-    private static Announcer announcer(LabelledInstance instance, Map<String, Map<String, AnnouncedSchedule>> parsed) {
+    /** Before version 11 of the rules, a stored report has no schedules, and may lack jobs that the labels name. */
+    private static Announcer announcer(
+            LabelledInstance instance, ReportedJobs report, Map<String, Map<String, AnnouncedSchedule>> parsed) {
         Map<String, String> labels = instance.labels();
-        String text = JobLabels.announcement(labels);
+        String text = report.revision() == 0 ? JobLabels.announcement(labels) : "";
         return new Announcer(
                 instance.id().value(),
                 instance.live(),
-                text,
-                parsed.computeIfAbsent(text, JobLabels::parse),
+                text.equals(JobLabels.UNLISTED),
+                text.isEmpty() ? schedules(report) : parsed.computeIfAbsent(text, JobLabels::parse),
                 labels.getOrDefault(JobLabels.FILE, ""),
                 labels.getOrDefault(JobLabels.ZONE, ""));
+    }
+
+    private static Map<String, AnnouncedSchedule> schedules(ReportedJobs report) {
+        Map<String, AnnouncedSchedule> jobs = new LinkedHashMap<>();
+        for (ReportedJob job : report.jobs()) {
+            jobs.put(
+                    job.name(),
+                    new AnnouncedSchedule(job.schedule().text(), job.schedule().zone()));
+        }
+        return jobs;
     }
 
     /** Names of the jobs of the live instances, those of the primary first. */

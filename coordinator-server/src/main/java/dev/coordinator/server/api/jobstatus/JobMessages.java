@@ -42,7 +42,9 @@ public final class JobMessages {
     public static JobRequests requests(JobOrders orders) {
         JobRequests.Builder message = JobRequests.newBuilder()
                 .setHoldForMs(orders.holdForMillis())
-                .setNoStandbyWithoutDoubt(orders.noStandbyWithoutDoubt());
+                .setNoStandbyWithoutDoubt(orders.noStandbyWithoutDoubt())
+                .setGivesWay(orders.givesWay())
+                .setRevision(orders.revision());
         orders.runsMayFinish()
                 .map(mayFinish -> mayFinish ? RunsAtStop.RUNS_AT_STOP_FINISH : RunsAtStop.RUNS_AT_STOP_INTERRUPT)
                 .ifPresent(message::setRunsAtStop);
@@ -69,7 +71,7 @@ public final class JobMessages {
                 .build();
     }
 
-    private static Timestamp time(long seconds) {
+    public static Timestamp time(long seconds) {
         return Timestamp.newBuilder().setSeconds(seconds).build();
     }
 

@@ -12,6 +12,7 @@ import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.JobEvent;
 import dev.coordinator.lease.JobEvent.RunOutcome;
+import dev.coordinator.lease.JobRoom;
 import dev.coordinator.lease.JobsView.InstanceReport;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
@@ -33,7 +34,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A scheduled job, as a node reads it from its checkpoints and from the labels of the instances; see {@code
+ * A scheduled job, as a node reads it from its checkpoints and from what the instances announce; see {@code
  * docs/reference/job-records.md}. Clients write these, so any text can be there. No lease rule depends on them.
  *
  * @param job without its findings
@@ -48,9 +49,6 @@ public record JobStatus(
     private static final long GRACE_MILLIS = 10_000;
 
     private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
-
-    /** Limits what the labels of a pool can add to a response. */
-    private static final int MAX_JOBS = 64;
 
     /** Kinds of findings about a job. Their names are values of labels in metrics. */
     public enum JobTrouble {
@@ -72,20 +70,37 @@ public record JobStatus(
 
     /** Returns the jobs of a pool, by name. */
     public static List<JobStatus> allOf(PoolView pool, long wallMillis) {
+        return read(pool, _ -> true, wallMillis);
+    }
+
+    public static Optional<JobStatus> of(PoolView pool, String job, long wallMillis) {
+        return read(pool, job::equals, wallMillis).stream().findFirst();
+    }
+
+    private static List<JobStatus> read(PoolView pool, Predicate<String> isWanted, long wallMillis) {
         if (pool.jobInstances().isEmpty() && pool.checkpoints().values().isEmpty()) {
             return List.of();
         }
         AnnouncedJobs announced = new AnnouncedJobs(pool);
+        List<Descriptions> descriptions = pool.jobs().reports().stream()
+                .sorted(Comparator.comparing((InstanceReport each) -> !each.holdsLease())
+                        .thenComparing(each -> !each.live()))
+                .map(each -> new Descriptions(each.holdsLease(), each.report().jobsByName()))
+                .toList();
         Stream<String> stored = pool.checkpoints().values().keySet().stream()
                 .filter(name -> name.startsWith(JobNames.RECORD) || name.startsWith(JobNames.PAUSE))
                 .map(name -> name.substring(name.indexOf('/') + 1));
         return Stream.concat(stored, announced.names())
                 .distinct()
-                .limit(MAX_JOBS)
+                .limit(JobRoom.MAX_JOBS)
+                .filter(isWanted)
                 .sorted()
-                .map(name -> new StatusReader(name, pool, announced, wallMillis).read())
+                .map(name -> new StatusReader(name, pool, announced, descriptions, wallMillis).read())
                 .toList();
     }
+
+    /** The jobs in the report of an instance. */
+    private record Descriptions(boolean isOfPrimary, Map<String, ReportedJob> byName) {}
 
     /**
      * Returns how the hosts of a crontab differ. They compare their files in a pool without a job, so that a difference
@@ -109,6 +124,10 @@ public record JobStatus(
         private final String name;
         private final PoolView pool;
         private final AnnouncedJobs announced;
+
+        /** Those of the primary first, then those of live instances. */
+        private final List<Descriptions> descriptions;
+
         private final PendingRequests requests;
         private final long wallMillis;
         private final JobOrigin origin;
@@ -123,7 +142,9 @@ public record JobStatus(
         private final Map<JobTrouble, String> troubles = new EnumMap<>(JobTrouble.class);
         private final Set<JobTrouble> ofLastRun = EnumSet.noneOf(JobTrouble.class);
 
-        StatusReader(String name, PoolView pool, AnnouncedJobs announced, long wallMillis) {
+        StatusReader(
+                String name, PoolView pool, AnnouncedJobs announced, List<Descriptions> descriptions, long wallMillis) {
+            this.descriptions = descriptions;
             this.name = name;
             this.pool = pool;
             this.announced = announced;
@@ -132,10 +153,8 @@ public record JobStatus(
             this.events = pool.jobs().changes().reversed().stream()
                     .filter(change -> change.job().orElseThrow().job().equals(name))
                     .toList();
-            this.origin = pool.jobs().reports().stream()
-                    .sorted(Comparator.comparing((InstanceReport each) -> !each.holdsLease())
-                            .thenComparing(each -> !each.live()))
-                    .flatMap(each -> each.report().job(name).stream())
+            this.origin = descriptions.stream()
+                    .flatMap(each -> Stream.ofNullable(each.byName().get(name)))
                     .map(ReportedJob::origin)
                     .findFirst()
                     .or(() -> latest(_ -> true).map(JobEvent::origin))
@@ -202,9 +221,9 @@ public record JobStatus(
                 last = failure;
             }
             last.ifPresent(event -> job.setLastIncident(JobMessages.incident(event)));
-            pool.jobs().reports().stream()
-                    .filter(InstanceReport::holdsLease)
-                    .flatMap(primary -> primary.report().job(name).stream())
+            descriptions.stream()
+                    .filter(Descriptions::isOfPrimary)
+                    .flatMap(primary -> Stream.ofNullable(primary.byName().get(name)))
                     .forEach(reported -> {
                         job.setTimeLimitMs(reported.timeLimitMillis())
                                 .setStoppable(reported.stoppable())
@@ -299,7 +318,7 @@ public record JobStatus(
             checkFailures(record, history, lastRun);
         }
 
-        /** The list may lack the last run: older clients don't keep it, and a full pool has no room for it. */
+        /** The list may lack the last run: a client need not keep it. */
         private void addRuns(PastRuns history) {
             List<JobRun> runs = new ArrayList<>(
                     history.runs().stream().map(StatusReader::toProto).toList());

@@ -42,6 +42,16 @@ public final class PoolProtoMapper {
     private PoolProtoMapper() {}
 
     public static Pool pool(PoolView view, RequiredPools required, long nowMillis) {
+        List<JobStatus> jobs = JobStatus.allOf(view, nowMillis);
+        Pool.Builder pool = poolWithoutDetails(view)
+                .addAllFindings(PoolFindings.of(
+                        view, jobs, required.contains(view.name().value()), nowMillis));
+        jobs.forEach(status -> pool.addJobs(status.job().toBuilder().clearRuns().clearLastIncident()));
+        return pool.build();
+    }
+
+    /** Returns the pool without its jobs and findings. */
+    public static Pool.Builder poolWithoutDetails(PoolView view) {
         Pool.Builder pool = Pool.newBuilder()
                 .setName(view.name().value())
                 .setState(EnumProtoMapper.state(view.leaseState()))
@@ -61,12 +71,7 @@ public final class PoolProtoMapper {
                 .setTarget(view.target().map(InstanceId::value).orElse(""))
                 .setCallOffInMs(Math.max(0, view.callOffInMillis()))
                 .setGrantsNothingForMs(Math.max(0, view.grantsNothingForMillis()))
-                .setPaused(view.pause().isPresent())
-                .addAllFindings(
-                        PoolFindings.of(view, required.contains(view.name().value()), nowMillis));
-        JobStatus.allOf(view, nowMillis)
-                .forEach(status ->
-                        pool.addJobs(status.job().toBuilder().clearRuns().clearLastIncident()));
+                .setPaused(view.pause().isPresent());
         view.pause().ifPresent(pause -> pool.setPause(suspension(pause)));
         view.scheduledSwitchover().ifPresent(switchover -> pool.setScheduledSwitchover(scheduled(switchover)));
         view.dualClaims().forEach(dualClaim -> pool.addAlarms(alarm(dualClaim)));
@@ -75,7 +80,7 @@ public final class PoolProtoMapper {
         if (view.leaseState() instanceof LeaseState.Designated awaited) {
             pool.setDesignated(awaited.instance().value());
         }
-        return pool.build();
+        return pool;
     }
 
     /** Part of every response to a check-in. Skips an empty map, which would cost more than all the other fields. */
@@ -270,6 +275,7 @@ public final class PoolProtoMapper {
         return Checkpoints.newBuilder()
                 .putAllValues(view.values())
                 .setMayBeOld(view.mayBeOld())
+                .setRecordsOmitted(view.omitsRecords())
                 .build();
     }
 }

@@ -8,6 +8,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.server.api.call.ApiErrors;
 import dev.coordinator.server.api.call.ApiException;
@@ -75,8 +76,12 @@ public record PoolEndpoint(
 
         PoolName name = new PoolName(request.getPool());
         var read = queries.probe(name, consistency, request.getOrLastKnown(), machine -> machine.view(name));
+        PoolView view = existing(name, read.value());
         return GetPoolResponse.newBuilder()
-                .setPool(PoolProtoMapper.pool(existing(name, read.value()), required, time.millis()))
+                .setPool(
+                        request.getWithoutDetails()
+                                ? PoolProtoMapper.poolWithoutDetails(view).build()
+                                : PoolProtoMapper.pool(view, required, time.millis()))
                 .setLogIndex(read.logIndex())
                 .build();
     }

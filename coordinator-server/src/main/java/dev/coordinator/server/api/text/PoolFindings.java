@@ -79,10 +79,14 @@ public final class PoolFindings {
      * @param wallMillis this node's wall clock
      */
     public static List<Finding> of(PoolView pool, boolean isRequired, long wallMillis) {
+        return of(pool, JobStatus.allOf(pool, wallMillis), isRequired, wallMillis);
+    }
+
+    /** The same, for a caller that has read the jobs of the pool already. */
+    public static List<Finding> of(PoolView pool, List<JobStatus> jobs, boolean isRequired, long wallMillis) {
         PoolFindings findings = new PoolFindings(pool, isRequired, wallMillis);
         findings.checkPrimary();
         findings.checkFailing();
-        List<JobStatus> jobs = JobStatus.allOf(pool, wallMillis);
         new GiveWayFindings(pool, jobs, findings.found).check();
         pool.failbackWait().ifPresent(findings::reportFailbackWait);
         findings.checkIdentities();

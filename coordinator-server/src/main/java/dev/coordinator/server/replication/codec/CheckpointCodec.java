@@ -88,11 +88,12 @@ final class CheckpointCodec {
         return VisibleCheckpoints.newBuilder()
                 .addAllValues(InstanceCodec.labels(view.values()))
                 .setMayBeOld(view.mayBeOld())
+                .setRecordsOmitted(view.omitsRecords())
                 .build();
     }
 
     static CheckpointsView decode(VisibleCheckpoints in) {
-        return new CheckpointsView(InstanceCodec.labels(in.getValuesList()), in.getMayBeOld());
+        return new CheckpointsView(InstanceCodec.labels(in.getValuesList()), in.getMayBeOld(), in.getRecordsOmitted());
     }
 
     static WriteResult encode(CheckpointResult result) {

@@ -215,6 +215,9 @@ public final class ForwardResponseCodec {
             out.setBudgetNotice(extras.budgetNotice());
             out.setNoStandbyWithoutDoubt(extras.jobOrders().noStandbyWithoutDoubt());
             extras.jobOrders().runsMayFinish().ifPresent(out::setRunsMayFinish);
+            out.setGivesWay(extras.jobOrders().givesWay());
+            out.setCheckpointsRevision(extras.jobOrders().revision());
+            out.setJobReportRevision(extras.jobReportRevision());
             out.setHoldJobsForMs(extras.jobOrders().holdForMillis());
             extras.jobOrders().stops().forEach(run -> out.addStopRuns(JobCodec.encode(run)));
         }
@@ -303,11 +306,14 @@ public final class ForwardResponseCodec {
         boolean hasJobOrders = in.getHoldJobsForMs() != 0
                 || in.getStopRunsCount() > 0
                 || in.getNoStandbyWithoutDoubt()
-                || in.hasRunsMayFinish();
+                || in.hasRunsMayFinish()
+                || in.getGivesWay()
+                || in.getCheckpointsRevision() != 0;
         if (!in.hasCheckpoints()
                 && !in.hasWrite()
                 && in.getLeaseTtlNotice().isEmpty()
                 && in.getBudgetNotice().isEmpty()
+                && in.getJobReportRevision() == 0
                 && !hasJobOrders) {
             return CheckInExtras.NONE;
         }
@@ -319,8 +325,11 @@ public final class ForwardResponseCodec {
                         in.getHoldJobsForMs(),
                         CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode),
                         in.getNoStandbyWithoutDoubt(),
-                        in.hasRunsMayFinish() ? Optional.of(in.getRunsMayFinish()) : Optional.empty()),
-                in.getBudgetNotice());
+                        in.hasRunsMayFinish() ? Optional.of(in.getRunsMayFinish()) : Optional.empty(),
+                        in.getGivesWay(),
+                        in.getCheckpointsRevision()),
+                in.getBudgetNotice(),
+                in.getJobReportRevision());
     }
 
     private static PrimaryView decode(Primary in) {

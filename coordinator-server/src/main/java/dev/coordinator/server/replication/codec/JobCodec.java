@@ -19,6 +19,7 @@ import dev.coordinator.lease.ReportedJobs.JobOrigin;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
+import dev.coordinator.lease.ReportedJobs.ShownSchedule;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -62,7 +63,8 @@ final class JobCodec {
     }
 
     static StoredJobReport encode(ReportedJobs report) {
-        StoredJobReport.Builder out = StoredJobReport.newBuilder();
+        StoredJobReport.Builder out =
+                StoredJobReport.newBuilder().setRevision(report.revision()).setOmitsRecords(report.omitsRecords());
         report.jobs().forEach(job -> out.addJobs(encode(job)));
         report.events().forEach(event -> out.addEvents(encode(event)));
         report.problems()
@@ -79,14 +81,17 @@ final class JobCodec {
                 CodecSupport.decodeList(
                         in.getProblemsList(),
                         problem -> new ReportedProblem(
-                                CodecSupport.enumConstant(ProblemKind.values(), problem.getKind()),
-                                problem.getText())));
+                                CodecSupport.enumConstant(ProblemKind.values(), problem.getKind()), problem.getText())),
+                in.getRevision(),
+                in.getOmitsRecords());
     }
 
     private static StoredJobReport.Job encode(ReportedJob job) {
         StoredJobReport.Job.Builder out = StoredJobReport.Job.newBuilder()
                 .setName(job.name())
                 .setSource(encode(job.origin()))
+                .setSchedule(job.schedule().text())
+                .setTimeZone(job.schedule().zone())
                 .setTimeLimitMs(job.timeLimitMillis())
                 .setStoppable(job.stoppable());
         job.background()
@@ -103,6 +108,7 @@ final class JobCodec {
         return new ReportedJob(
                 in.getName(),
                 decode(in.getSource()),
+                new ShownSchedule(in.getSchedule(), in.getTimeZone()),
                 in.getTimeLimitMs(),
                 in.getStoppable(),
                 in.hasBackground()

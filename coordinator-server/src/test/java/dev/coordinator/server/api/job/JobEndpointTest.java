@@ -52,7 +52,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -181,13 +180,10 @@ final class JobEndpointTest {
     }
 
     @Test
-    void fullPoolRejectsAPauseButNeverAResume() {
-        store("orders", "full", "x".repeat(4_050));
-        assertThat(reason(() -> pause("ops"))).isEqualTo("LIMIT_REACHED");
+    void fullPoolHasRoomForAPauseAndAResume() {
+        store("orders", "full", "x".repeat(PoolCheckpoints.MAX_BYTES - "job/full".length()));
 
-        store("orders", "full", "x".repeat(4_005));
-        assertThat(pause("ops").getPaused()).isTrue();
-        assertThat(PoolCheckpoints.bytes(new TreeMap<>(checkpoints()))).isGreaterThan(4_090);
+        assertThat(pause("ops").getPause().getComment()).isEqualTo("disk is full");
         assertThat(resume().getPaused()).isFalse();
     }
 

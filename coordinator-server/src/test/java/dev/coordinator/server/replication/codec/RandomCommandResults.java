@@ -72,11 +72,12 @@ final class RandomCommandResults {
                         any.maybe(() -> new CheckpointResult(any.any(CheckpointResult.WriteOutcome.class), any.text())),
                         any.text(),
                         any.jobOrders(),
-                        any.text()));
+                        any.text(),
+                        any.number()));
     }
 
     private CheckpointsView checkpoints() {
-        return new CheckpointsView(any.labels(), any.bool());
+        return new CheckpointsView(any.labels(), any.bool(), any.bool());
     }
 
     private PrimaryView primary() {

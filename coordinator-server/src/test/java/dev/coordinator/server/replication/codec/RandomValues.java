@@ -311,12 +311,15 @@ public final class RandomValues {
                         () -> new ReportedJobs.ReportedJob(
                                 text(),
                                 origin(),
+                                new ReportedJobs.ShownSchedule(text(), text()),
                                 number(),
                                 bool(),
                                 maybe(() ->
                                         new ReportedJobs.Background(number(), random.nextInt(), number(), number())))),
                 list(3, this::jobEvent),
-                list(3, () -> new ReportedJobs.ReportedProblem(any(ReportedJobs.ProblemKind.class), text())));
+                list(3, () -> new ReportedJobs.ReportedProblem(any(ReportedJobs.ProblemKind.class), text())),
+                number(),
+                bool());
     }
 
     private JobEvent jobEvent() {
@@ -343,7 +346,12 @@ public final class RandomValues {
 
     JobOrders jobOrders() {
         return new JobOrders(
-                bool() ? 0 : number(), list(2, this::runId), bool(), bool() ? Optional.empty() : Optional.of(bool()));
+                bool() ? 0 : number(),
+                list(2, this::runId),
+                bool(),
+                bool() ? Optional.empty() : Optional.of(bool()),
+                bool(),
+                number());
     }
 
     private PoolCheckpoints checkpoints() {

@@ -1,0 +1,85 @@
+package dev.coordinator.lease;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+
+/**
+ * Room that the records of jobs and the operators' requests have among the checkpoints of a pool, since version 11 of the
+ * rules. They don't count towards the limits of the application's checkpoints.
+ */
+public final class JobRoom {
+
+    public static final int MAX_JOBS = 1_000;
+
+    /** Holds a record with ten runs of instances with the longest id. A longer value is a checkpoint of the application. */
+    static final int MAX_VALUE_CHARACTERS = 2_560;
+
+    /** Keeps all records of a pool within one message of gRPC. */
+    static final int MAX_RECORD_BYTES = 3 << 20;
+
+    /** A primary receives the requests with each confirmed write. */
+    static final int MAX_REQUEST_BYTES = 256 << 10;
+
+    /** More would exceed the largest message that the Java client of 2.0.0 accepts. */
+    static final int MAX_DELIVERED_BYTES = 128 << 10;
+
+    private static final String RECORD_START = "{\"next\":";
+
+    private JobRoom() {}
+
+    /** An application may use a name that begins with {@code job/} for other data, which its primary must receive. */
+    private static boolean isRecord(String name, String value) {
+        return name.startsWith(PoolJobs.RECORD)
+                && value.startsWith(RECORD_START)
+                && value.length() <= MAX_VALUE_CHARACTERS;
+    }
+
+    private static boolean isRequest(String name, String value) {
+        return PoolJobs.isRequest(name) && value.length() <= MAX_VALUE_CHARACTERS;
+    }
+
+    public static SortedMap<String, String> records(SortedMap<String, String> values) {
+        return select(values, JobRoom::isRecord);
+    }
+
+    static SortedMap<String, String> withoutRecords(SortedMap<String, String> values) {
+        return select(values, (name, value) -> !isRecord(name, value));
+    }
+
+    /** Returns why a pool can't contain these values; empty if it can. */
+    static Optional<CheckpointResult> rejectionBySize(SortedMap<String, String> values) {
+        SortedMap<String, String> records = records(values);
+        if (records.size() > MAX_JOBS) {
+            return PoolCheckpoints.tooLarge("a pool has records of at most " + MAX_JOBS + " jobs, not " + records.size()
+                    + "; clear those of removed jobs");
+        }
+        SortedMap<String, String> ofApplication =
+                select(values, (name, value) -> !isRecord(name, value) && !isRequest(name, value));
+        return rejectionByBytes("records of", records, MAX_RECORD_BYTES)
+                .or(() -> rejectionByBytes("requests for", select(values, JobRoom::isRequest), MAX_REQUEST_BYTES))
+                .or(() -> PoolCheckpoints.rejectionBySize(ofApplication));
+    }
+
+    private static Optional<CheckpointResult> rejectionByBytes(String what, SortedMap<String, String> values, int max) {
+        long bytes = PoolCheckpoints.bytes(values);
+        return bytes <= max
+                ? Optional.empty()
+                : PoolCheckpoints.tooLarge(
+                        "the " + what + " the jobs of a pool have at most " + max + " bytes, not " + bytes);
+    }
+
+    private static SortedMap<String, String> select(
+            SortedMap<String, String> values, BiPredicate<String, String> test) {
+        SortedMap<String, String> selected = new TreeMap<>();
+        for (Map.Entry<String, String> entry : List.copyOf(values.entrySet())) {
+            if (test.test(entry.getKey(), entry.getValue())) {
+                selected.put(entry.getKey(), entry.getValue());
+            }
+        }
+        return selected;
+    }
+}
