@@ -6,6 +6,7 @@ import dev.coordinator.dist.Unpacked.Ended;
 import dev.coordinator.testing.InstalledTools;
 import java.io.File;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -94,6 +95,10 @@ final class DebianPackageIT {
         assertThat(root.resolve("usr/share/coordinator/lib").toFile().list())
                 .filteredOn(name -> !name.startsWith("guard-"))
                 .containsExactly("coordctl.jar");
+        assertThat(root.resolve("usr/share/coordinator/lib/coordctl.jar"))
+                .as("the name without which the packages of 2.0.0 refuse the way back")
+                .content(StandardCharsets.ISO_8859_1)
+                .matches(bytes -> bytes.contains("dev/coordinator/cli/compose/stop-outside-gate.sh"));
         assertThat(root.resolve("usr/share/coordinator/lib")
                         .toFile()
                         .listFiles((folder, name) -> name.startsWith("guard-")))
