@@ -100,7 +100,9 @@ final class CheckInProcessor {
     }
 
     private CommandResult addInstance(Pool pool, Command.CheckIn checkIn) {
-        return checkIn(pool, pool.addInstance(context, checkIn.instance()), checkIn, true);
+        Instance instance = pool.addInstance(context, checkIn.instance());
+        DefaultIds.inheritCordon(context, instance);
+        return checkIn(pool, instance, checkIn, true);
     }
 
     /** The room of an instance that departed long ago may have gone to others, so it may need the reserve to return. */

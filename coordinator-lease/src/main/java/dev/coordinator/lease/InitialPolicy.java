@@ -8,8 +8,9 @@ import java.util.List;
  * LeaseStateMachine#initialCommand initial command}.
  *
  * @param mayHavePredecessor see {@link PolicyChange.AssumePredecessor}
+ * @param countsFromClock see {@link PolicyChange.CountFromClock}
  */
-public record InitialPolicy(long ttlCapMillis, boolean mayHavePredecessor) {
+public record InitialPolicy(long ttlCapMillis, boolean mayHavePredecessor, boolean countsFromClock) {
 
     /** The cap is confirmed at once, because no node can grant a lease before it has applied this entry. */
     public List<Command> commands() {
@@ -18,6 +19,8 @@ public record InitialPolicy(long ttlCapMillis, boolean mayHavePredecessor) {
         changes.add(new PolicyChange.ConfirmTtlCap(ttlCapMillis));
         if (mayHavePredecessor) {
             changes.add(new PolicyChange.AssumePredecessor());
+        } else if (countsFromClock) {
+            changes.add(new PolicyChange.CountFromClock());
         }
         return changes.stream()
                 .<Command>map(change -> new Command.ChangePolicy(change, Requester.NONE))

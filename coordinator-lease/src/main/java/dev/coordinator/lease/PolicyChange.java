@@ -34,6 +34,9 @@ public sealed interface PolicyChange {
      */
     record AssumePredecessor() implements PolicyChange {}
 
+    /** Only the first half of {@link AssumePredecessor}: no pool waits. Since version 11 of the rules. */
+    record CountFromClock() implements PolicyChange {}
+
     /** Sets the {@link StateBudget}. The leader derives it from the heaps of the nodes. Since version 6 of the rules. */
     record SetStateBudget(long bytes) implements PolicyChange {}
 }

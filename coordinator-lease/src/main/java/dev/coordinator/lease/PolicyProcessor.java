@@ -24,17 +24,30 @@ record PolicyProcessor(ApplyContext context, Pools pools, Requester requester) {
             case PolicyChange.ConfirmTtlCap(long millis) -> confirmTtlCap(millis);
             case PolicyChange.SetStateBudget(long bytes) -> setStateBudget(bytes);
             case PolicyChange.AssumePredecessor _ -> assumePredecessor();
+            case PolicyChange.CountFromClock _ -> countFromClock();
         };
     }
 
-    /** A clock that is centuries ahead must not use up the epochs. */
     private CommandResult assumePredecessor() {
         if (!context.usesRules(RulesVersion.V10)) {
             return CommandResult.Rejected.needsRules(RulesVersion.V10);
         }
-        context.idAllocator().skipTo(1000 * Math.min(context.wallMillis(), LeaseEpoch.LIMIT / 2000));
+        skipToClock();
         pools.setPolicy(pools.policy().withPredecessorEnd(Optional.of(context.now())));
         return CommandResult.BARRIER_PASSED;
+    }
+
+    private CommandResult countFromClock() {
+        if (!context.usesRules(RulesVersion.V11)) {
+            return CommandResult.Rejected.needsRules(RulesVersion.V11);
+        }
+        skipToClock();
+        return CommandResult.BARRIER_PASSED;
+    }
+
+    /** A clock that is centuries ahead must not use up the epochs. */
+    private void skipToClock() {
+        context.idAllocator().skipTo(1000 * Math.min(context.wallMillis(), LeaseEpoch.LIMIT / 2000));
     }
 
     private CommandResult setStateBudget(long bytes) {

@@ -65,6 +65,15 @@ final class InitialPolicyTest {
     }
 
     @Test
+    void developmentClusterCountsFromTheClockAndWaitsForNoLease() {
+        apply(new Command.RaiseRules(RulesVersion.V11));
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, false, true).commands().forEach(this::apply);
+
+        assertThat(machine.snapshot().lastEpoch()).isEqualTo(1000 * NOW_MILLIS);
+        assertThat(machine.policy().predecessorEnd()).isEmpty();
+    }
+
+    @Test
     void absurdClockLeavesRoomForEpochs() {
         wallMillis = Long.MAX_VALUE / 2;
         begin(RulesVersion.V10, true);
@@ -74,7 +83,9 @@ final class InitialPolicyTest {
 
     private void begin(RulesVersion rules, boolean mayHavePredecessor) {
         apply(new Command.RaiseRules(rules));
-        new InitialPolicy(TtlCap.INITIAL_MILLIS, mayHavePredecessor).commands().forEach(this::apply);
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, mayHavePredecessor, false)
+                .commands()
+                .forEach(this::apply);
     }
 
     private long restoreWaitMillis() {

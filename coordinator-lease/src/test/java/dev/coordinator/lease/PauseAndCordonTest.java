@@ -6,6 +6,7 @@ import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.PoolView.SuspensionView;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +26,25 @@ final class PauseAndCordonTest {
         b.checksIn();
         c.checksIn();
         scenario.newChanges();
+    }
+
+    @Test
+    void cordonOfADefaultIdMovesToTheNextProcessInItsPlace() {
+        TestInstance first = new TestInstance(scenario, "web:8080--0a0a0a", 1);
+        TestInstance replica = new TestInstance(scenario, "web:8080--1b1b1b", 2);
+        TestInstance elsewhere = new TestInstance(scenario, "web:8081--2c2c2c", 3);
+        TestInstance restarted = new TestInstance(scenario, "web:8080--3d3d3d", 4);
+        scenario.a.checksIn();
+        first.checksIn();
+        scenario.cordons(first);
+        replica.checksIn();
+        first.leaves();
+        elsewhere.checksIn();
+        restarted.checksIn();
+
+        assertThat(List.of(first, replica, elsewhere, restarted))
+                .filteredOn(each -> scenario.instance(each).cordon().isPresent())
+                .containsExactly(restarted);
     }
 
     @Test

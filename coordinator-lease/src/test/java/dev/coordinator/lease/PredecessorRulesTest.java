@@ -169,7 +169,7 @@ final class PredecessorRulesTest {
 
     private static PoolScenario newCluster(boolean isAutomatic) {
         PoolScenario pool = new PoolScenario();
-        new InitialPolicy(TtlCap.INITIAL_MILLIS, isAutomatic).commands().forEach(pool::does);
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, isAutomatic, false).commands().forEach(pool::does);
         return pool;
     }
 
@@ -177,7 +177,7 @@ final class PredecessorRulesTest {
     private static PoolScenario restored(RulesVersion rules, boolean unsafeNow) {
         LeaseStateMachine lost = new LeaseStateMachine(LeaseStateMachine.ClusterLimits.FIXED, rules);
         PoolScenario before = new PoolScenario(lost);
-        new InitialPolicy(TtlCap.INITIAL_MILLIS, true).commands().forEach(before::does);
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, true, false).commands().forEach(before::does);
         before.at(HOUR).tick();
         Recovered recovered = (Recovered) new Recovery(WALL, 0, unsafeNow, OPERATOR).recover(lost.snapshot());
         return new PoolScenario(LeaseStateMachine.from(recovered.snapshot()));
@@ -187,7 +187,7 @@ final class PredecessorRulesTest {
     private static PoolScenario restoredWithPool() {
         LeaseStateMachine lost = new LeaseStateMachine(LeaseStateMachine.ClusterLimits.FIXED, RulesVersion.V10);
         PoolScenario before = new PoolScenario(lost);
-        new InitialPolicy(TtlCap.INITIAL_MILLIS, true).commands().forEach(before::does);
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, true, false).commands().forEach(before::does);
         before.at(HOUR).a.checksIn();
         Recovered recovered = (Recovered) new Recovery(WALL, 0, false, OPERATOR).recover(lost.snapshot());
         return new PoolScenario(LeaseStateMachine.from(recovered.snapshot()));

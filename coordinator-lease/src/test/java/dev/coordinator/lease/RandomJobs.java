@@ -14,9 +14,11 @@ import java.util.stream.Stream;
 final class RandomJobs {
 
     private final SplittableRandom random;
+    private final SplittableRandom revisions;
 
     RandomJobs(long seed) {
         random = new SplittableRandom(~seed);
+        revisions = new SplittableRandom(-seed);
     }
 
     ReportedJobs report(InstanceId instance, long epoch) {
@@ -25,11 +27,14 @@ final class RandomJobs {
         }
         Optional<Background> background =
                 Optional.of(new Background(epoch, 1, due(), 200)).filter(runs -> random.nextBoolean());
+        ReportedJob job = new ReportedJob(
+                job(), JobOrigin.UNKNOWN, new ReportedJobs.ShownSchedule("@daily", "UTC"), 0, true, background);
+        List<JobEvent> events =
+                Stream.generate(() -> event(instance)).limit(random.nextInt(4)).toList();
+        long revision = revisions.nextInt(3);
+        boolean refersToStored = revision != 0 && revisions.nextInt(3) == 0;
         return new ReportedJobs(
-                List.of(new ReportedJob(
-                        job(), JobOrigin.UNKNOWN, ReportedJobs.ShownSchedule.UNKNOWN, 0, true, background)),
-                Stream.generate(() -> event(instance)).limit(random.nextInt(4)).toList(),
-                List.of());
+                refersToStored ? List.of() : List.of(job), events, List.of(), revision, revisions.nextBoolean());
     }
 
     Optional<Operation> operation() {

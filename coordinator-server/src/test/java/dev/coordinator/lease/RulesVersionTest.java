@@ -36,7 +36,7 @@ final class RulesVersionTest {
     void unknownVersionIsRejected() {
         assertThat(RulesVersion.of(RulesVersion.latestNumber())).isEqualTo(RulesVersion.latest());
         assertThatThrownBy(() -> RulesVersion.of(RulesVersion.latestNumber() + 1))
-                .hasMessage("this release supports versions 1 to 10 of the lease rules, not version 11");
+                .hasMessage("this release supports versions 1 to 11 of the lease rules, not version 12");
     }
 
     @Test

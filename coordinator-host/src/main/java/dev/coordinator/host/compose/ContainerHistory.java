@@ -4,7 +4,7 @@ import dev.coordinator.host.service.ContainerEngine;
 import dev.coordinator.host.service.ContainerRuns;
 import dev.coordinator.host.service.HostCommands;
 import dev.coordinator.host.service.PartRuns;
-import dev.coordinator.host.service.PartRuns.EndedRun;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class ContainerHistory {
     /** How long it must run to be steady. */
     private Duration proof = FIRST_PROOF;
 
-    private final List<EndedRun> unreported = new ArrayList<>();
+    private final List<PartRunEnd> unreported = new ArrayList<>();
 
     ContainerHistory(HostCommands commands) {
         this.runs = new ContainerRuns(ContainerEngine.DOCKER, commands);
@@ -35,7 +35,7 @@ final class ContainerHistory {
 
     /** Returns whether it has run for a moment, or its last run has not crashed. */
     boolean observe(ProjectContainer container) throws IOException {
-        for (EndedRun run : runs.observe(container.look())) {
+        for (PartRunEnd run : runs.observe(container.look())) {
             unreported.add(run);
             proof = run.crash().isPresent() ? PROOF_AFTER_CRASH : Duration.ZERO;
         }

@@ -3,8 +3,8 @@ package dev.coordinator.host.group;
 import com.google.common.collect.Comparators;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.service.PartRuns;
-import dev.coordinator.host.service.PartRuns.EndedRun;
 import dev.coordinator.host.service.PartRuns.PartRole;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import dev.coordinator.host.service.PartRuns.Restarts;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -50,7 +50,7 @@ final class RunVerdict {
     void observe(Duration time, PartRuns runs) {
         now = time;
         latest = runs;
-        for (EndedRun run : runs.ended()) {
+        for (PartRunEnd run : runs.ended()) {
             noteCrash(run);
             noteLength(run.length());
         }
@@ -66,7 +66,7 @@ final class RunVerdict {
         crashingSince = Elapsed.since(keepsCrashing || runs.restarts() == Restarts.NOT_AFTER_CRASH, crashingSince, now);
     }
 
-    private void noteCrash(EndedRun run) {
+    private void noteCrash(PartRunEnd run) {
         failuresInARow = run.crash().isPresent() ? failuresInARow + 1 : 0;
         if (run.crash().isEmpty()) {
             return;

@@ -2,7 +2,7 @@ package dev.coordinator.host.service;
 
 import com.google.common.collect.Comparators;
 import com.google.common.primitives.Ints;
-import dev.coordinator.host.service.PartRuns.EndedRun;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -61,17 +61,17 @@ public final class ContainerRuns {
     }
 
     /** Returns the runs that have ended since the last look, and that a restart has followed or will follow. */
-    public synchronized List<EndedRun> observe(ContainerLook look) throws InterruptedIOException {
+    public synchronized List<PartRunEnd> observe(ContainerLook look) throws InterruptedIOException {
         Optional<ContainerLook> earlier = last.filter(each -> each.id().equals(look.id()));
         int restarts = look.restarts() - earlier.map(ContainerLook::restarts).orElse(0);
-        List<EndedRun> ended = List.of();
+        List<PartRunEnd> ended = List.of();
         if (restarts > 0) {
             ended = endedBeforeRestarts(Math.min(restarts, MAX_ENDS), earlier, look);
         } else if (earlier.isPresent()
                 && earlier.get().isRunning()
                 && !earlier.get().startedAt().equals(look.startedAt())) {
             Optional<String> crash = crashBeforeCommand(earlier.get());
-            ended = crash.isPresent() ? List.of(new EndedRun(lastUptime, crash)) : List.of();
+            ended = crash.isPresent() ? List.of(new PartRunEnd(lastUptime, crash)) : List.of();
         }
         last = Optional.of(look);
         lastUptime = look.uptime(commands.time().instant());
@@ -79,7 +79,7 @@ public final class ContainerRuns {
     }
 
     /** Returns one run for each restart by the container's policy. Only the length of the first one can be known. */
-    private List<EndedRun> endedBeforeRestarts(int count, Optional<ContainerLook> earlier, ContainerLook look)
+    private List<PartRunEnd> endedBeforeRestarts(int count, Optional<ContainerLook> earlier, ContainerLook look)
             throws InterruptedIOException {
         List<Integer> statuses = count == 1 && !look.isRunning()
                 ? List.of(look.exitStatus())
@@ -90,9 +90,9 @@ public final class ContainerRuns {
         List<Optional<String>> crashes = new ArrayList<>(Collections.nCopies(count - statuses.size(), forgotten));
         statuses.forEach(status -> crashes.add(crashOf(status)));
 
-        List<EndedRun> ended = new ArrayList<>();
-        ended.add(new EndedRun(lengthOfFirst(count, earlier, look), crashes.removeFirst()));
-        crashes.forEach(crash -> ended.add(new EndedRun(Duration.ZERO, crash)));
+        List<PartRunEnd> ended = new ArrayList<>();
+        ended.add(new PartRunEnd(lengthOfFirst(count, earlier, look), crashes.removeFirst()));
+        crashes.forEach(crash -> ended.add(new PartRunEnd(Duration.ZERO, crash)));
         return ended;
     }
 

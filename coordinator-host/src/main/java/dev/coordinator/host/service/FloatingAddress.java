@@ -314,8 +314,8 @@ public final class FloatingAddress implements GroupMember {
         UnitProperties now = new UnitControl(unit(), commands).properties();
         // The script never ends by itself, so each restart follows a crash.
         int crashes = Math.max(0, now.count("NRestarts") - restarts.getAndSet(now.count("NRestarts")));
-        List<PartRuns.EndedRun> ended =
-                Collections.nCopies(crashes, new PartRuns.EndedRun(Duration.ZERO, Optional.of("an unknown status")));
+        List<PartRuns.PartRunEnd> ended =
+                Collections.nCopies(crashes, new PartRuns.PartRunEnd(Duration.ZERO, Optional.of("an unknown status")));
         return UnitControl.stateBy(now)
                 .with(
                         List.of(),

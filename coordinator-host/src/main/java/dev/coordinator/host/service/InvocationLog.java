@@ -5,7 +5,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Doubles;
 import dev.coordinator.common.io.DurableFiles;
-import dev.coordinator.host.service.PartRuns.EndedRun;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -130,7 +130,7 @@ public final class InvocationLog implements InvocationSource {
         if (!Files.exists(file)) {
             return new InvocationReading(List.of(), Duration.ZERO, Duration.ZERO);
         }
-        List<EndedRun> ended = new ArrayList<>();
+        List<PartRunEnd> ended = new ArrayList<>();
         Duration longestPause = Duration.ZERO;
         for (String line : newLines()) {
             List<String> words = Splitter.on(' ').omitEmptyStrings().splitToList(line);
@@ -142,7 +142,7 @@ public final class InvocationLog implements InvocationSource {
                 endedAt = Optional.empty();
             } else {
                 if (!event.equals(STOPPED) && !event.equals("exec-condition")) {
-                    ended.add(new EndedRun(since(startedAt, time), crashOf(event, words)));
+                    ended.add(new PartRunEnd(since(startedAt, time), crashOf(event, words)));
                 }
                 startedAt = Optional.empty();
                 endedAt = Optional.of(time);

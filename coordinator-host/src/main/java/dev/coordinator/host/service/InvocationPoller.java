@@ -1,6 +1,6 @@
 package dev.coordinator.host.service;
 
-import dev.coordinator.host.service.PartRuns.EndedRun;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -68,9 +68,9 @@ final class InvocationPoller implements InvocationSource {
         UnitLook earlier = last.orElse(look);
         last = Optional.of(look);
         boolean isNewRun = !look.invocation().equals(earlier.invocation());
-        List<EndedRun> ended = new ArrayList<>(isNewRun ? unseenEnds(earlier, look, shown) : List.of());
+        List<PartRunEnd> ended = new ArrayList<>(isNewRun ? unseenEnds(earlier, look, shown) : List.of());
         if (look.hasEnded() && (isNewRun || !earlier.hasEnded())) {
-            ended.add(new EndedRun(look.end().minus(look.start()).abs(), crashIn(shown)));
+            ended.add(new PartRunEnd(look.end().minus(look.start()).abs(), crashIn(shown)));
         }
         Duration now = InvocationLog.sinceBoot(group);
         return look.hasEnded()
@@ -79,7 +79,7 @@ final class InvocationPoller implements InvocationSource {
     }
 
     /** A run without a known result proves nothing, unless only a failure is followed by a restart. */
-    private static List<EndedRun> unseenEnds(UnitLook earlier, UnitLook look, UnitProperties shown) {
+    private static List<PartRunEnd> unseenEnds(UnitLook earlier, UnitLook look, UnitProperties shown) {
         int restarts = look.restarts() - earlier.restarts();
         int unseen = Math.min(MAX_ENDS, earlier.hasEnded() ? restarts - 1 : restarts);
         if (unseen <= 0) {
@@ -88,7 +88,7 @@ final class InvocationPoller implements InvocationSource {
         Optional<String> crash =
                 shown.is("Restart", "always", "on-success") ? Optional.empty() : Optional.of("an unknown status");
         return Collections.nCopies(
-                unseen, new EndedRun(look.start().minus(earlier.start()).dividedBy(restarts), crash));
+                unseen, new PartRunEnd(look.start().minus(earlier.start()).dividedBy(restarts), crash));
     }
 
     private static Optional<String> crashIn(UnitProperties shown) {

@@ -1,6 +1,6 @@
 package dev.coordinator.host.service;
 
-import dev.coordinator.host.service.PartRuns.EndedRun;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ sealed interface InvocationSource permits InvocationLog, InvocationPoller {
      *
      * @param longestPause between two runs, or since the last one
      */
-    record InvocationReading(List<EndedRun> ended, Duration uptime, Duration longestPause) {}
+    record InvocationReading(List<PartRunEnd> ended, Duration uptime, Duration longestPause) {}
 
     String unit();
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param uptime of the present run; zero without one
  */
 public record PartRuns(
-        String name, String subject, PartRole role, List<EndedRun> ended, Duration uptime, Restarts restarts) {
+        String name, String subject, PartRole role, List<PartRunEnd> ended, Duration uptime, Restarts restarts) {
 
     public PartRuns {
         ended = List.copyOf(ended);
@@ -46,7 +46,7 @@ public record PartRuns(
      * @param length it has lasted at least this long
      * @param crash how it has failed, such as "status 3"; empty after a success, and if that isn't known
      */
-    public record EndedRun(Duration length, Optional<String> crash) {}
+    public record PartRunEnd(Duration length, Optional<String> crash) {}
 
     /** The value of {@code --accept} which declares that its runs may be short. */
     public String declaration() {

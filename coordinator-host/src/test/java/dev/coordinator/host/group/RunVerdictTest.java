@@ -3,8 +3,8 @@ package dev.coordinator.host.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.host.service.PartRuns;
-import dev.coordinator.host.service.PartRuns.EndedRun;
 import dev.coordinator.host.service.PartRuns.PartRole;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import dev.coordinator.host.service.PartRuns.Restarts;
 import java.time.Duration;
 import java.util.List;
@@ -158,7 +158,7 @@ final class RunVerdictTest {
     private void run(int times, int seconds, Optional<String> end) {
         for (int count = 0; count < times; count++) {
             now = now.plusSeconds(seconds);
-            verdict.observe(now, runs(List.of(new EndedRun(Duration.ofSeconds(seconds), end)), 0));
+            verdict.observe(now, runs(List.of(new PartRunEnd(Duration.ofSeconds(seconds), end)), 0));
         }
     }
 
@@ -167,7 +167,7 @@ final class RunVerdictTest {
         verdict.observe(now, runs(List.of(), uptime));
     }
 
-    private PartRuns runs(List<EndedRun> ended, int uptime) {
+    private PartRuns runs(List<PartRunEnd> ended, int uptime) {
         return new PartRuns("worker", "the worker", role, ended, Duration.ofSeconds(uptime), restarts);
     }
 }

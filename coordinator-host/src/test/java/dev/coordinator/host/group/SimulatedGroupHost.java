@@ -351,13 +351,13 @@ final class SimulatedGroupHost {
     private ServiceState stateOf(int member) {
         boolean crashes = member == WEB && has(GroupFault.CONTAINER_CRASHES);
         List<String> partsDown = crashes ? List.of("a container crashes") : List.of();
-        List<PartRuns.EndedRun> ended = new ArrayList<>();
+        List<PartRuns.PartRunEnd> ended = new ArrayList<>();
         if (member == WEB) {
             for (; reportedRestarts < restarts; reportedRestarts++) {
-                ended.add(new PartRuns.EndedRun(Duration.ofMinutes(1), Optional.of("status 1")));
+                ended.add(new PartRuns.PartRunEnd(Duration.ofMinutes(1), Optional.of("status 1")));
             }
             if (givesUp) {
-                ended.add(new PartRuns.EndedRun(Duration.ZERO, Optional.empty()));
+                ended.add(new PartRuns.PartRunEnd(Duration.ZERO, Optional.empty()));
             }
         }
         String name = MEMBERS.get(member);

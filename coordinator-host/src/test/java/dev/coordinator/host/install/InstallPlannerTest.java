@@ -170,7 +170,8 @@ final class InstallPlannerTest {
         host.addService("worker.service");
         ManagedService group = host.service("--unit=web", "--unit=worker").inPool("orders/shop");
         carryOut(plan(installation(inspected(group), "token")));
-        Optional<ManagedService> named = Optional.of(host.service("--unit=web")).filter(_ -> option.equals("--unit"));
+        Optional<ManagedService> named =
+                option.equals("--unit") ? Optional.of(host.service("--unit=web")) : Optional.empty();
         HostUnit unit = named.map(HostUnit::of).orElse(HostUnit.ofProgram("orders/shop"));
         assertThat(new InstallPlanner(root, host).uninstall(unit, named).steps())
                 .as("while the group is installed")

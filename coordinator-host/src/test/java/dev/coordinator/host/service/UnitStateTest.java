@@ -40,12 +40,12 @@ final class UnitStateTest {
 
         assertThat(runs.ended())
                 .containsExactly(
-                        new PartRuns.EndedRun(Duration.ofMillis(8_500), Optional.empty()),
-                        new PartRuns.EndedRun(Duration.ofSeconds(1), Optional.of("status 3")));
+                        new PartRuns.PartRunEnd(Duration.ofMillis(8_500), Optional.empty()),
+                        new PartRuns.PartRunEnd(Duration.ofSeconds(1), Optional.of("status 3")));
         assertThat(runs.uptime()).hasSeconds(3);
         record("worker", "00 signal KILL\n");
         assertThat(worker.state().runs().get(0).ended())
-                .containsExactly(new PartRuns.EndedRun(Duration.ofSeconds(2), Optional.of("status KILL")));
+                .containsExactly(new PartRuns.PartRunEnd(Duration.ofSeconds(2), Optional.of("status KILL")));
         assertThat(host.changes()).noneMatch(command -> command.contains("journalctl"));
     }
 
@@ -90,7 +90,7 @@ final class UnitStateTest {
                 "ExecMainExitTimestampMonotonic=92000000");
 
         assertThat(dump.state().runs().get(0).ended())
-                .containsExactly(new PartRuns.EndedRun(Duration.ofSeconds(2), Optional.of("status 3")));
+                .containsExactly(new PartRuns.PartRunEnd(Duration.ofSeconds(2), Optional.of("status 3")));
         assertThat(dump.state().runs().get(0).ended()).isEmpty();
     }
 
@@ -179,7 +179,7 @@ final class UnitStateTest {
 
         host.populate("system.slice/" + UNIT);
 
-        assertThat(plan.runningJob()).isEqualTo(Optional.of(UNIT).filter(_ -> isJob));
+        assertThat(plan.runningJob()).isEqualTo(isJob ? Optional.of(UNIT) : Optional.empty());
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.command.NodeCommand;
+import dev.coordinator.server.node.runtime.DevOptions;
 import dev.coordinator.server.node.runtime.NodeRunner;
 import dev.coordinator.server.raft.DataDirectory;
 import java.io.IOException;
@@ -64,6 +65,12 @@ public final class DevCommand extends NodeCommand {
     private @Nullable String leaseTtl;
 
     @CommandLine.Option(
+            names = "--small-epochs",
+            description = "Count epochs from 1. By default they begin at the clock, so that running applications and"
+                    + " their fences accept a new node.")
+    private boolean hasSmallEpochs;
+
+    @CommandLine.Option(
             names = "--all-interfaces",
             description = "Listen on all network interfaces, so that a container can publish the ports. There is no TLS"
                     + " and no authentication: every caller may do everything.")
@@ -84,10 +91,10 @@ public final class DevCommand extends NodeCommand {
 
     private int run(Path folder, Runnable afterwards) throws Exception {
         NodeConfiguration configuration = configuration(folder);
-        DefaultLease defaultLease = defaultLease();
+        DevOptions options = new DevOptions(defaultLease(), !hasSmallEpochs);
         requireOwn(folder, configuration.node().id());
         LoggingSetup.apply(configuration.log());
-        return new NodeRunner(configuration, defaultLease, time())
+        return new NodeRunner(configuration, options, time())
                 .runUntilStopped(
                         () -> bootstrapIfNew(folder, configuration), () -> printUsageHints(configuration), afterwards);
     }

@@ -4,7 +4,6 @@ import static dev.coordinator.server.node.command.CommandException.usage;
 
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.server.api.backup.BackupFile;
-import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
@@ -13,6 +12,7 @@ import dev.coordinator.server.node.command.ConfigurationOptions;
 import dev.coordinator.server.node.command.NodeCommand;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerInvocation;
+import dev.coordinator.server.node.runtime.DevOptions;
 import dev.coordinator.server.node.runtime.NodeRunner;
 import dev.coordinator.server.node.runtime.NodeTlsContexts;
 import dev.coordinator.server.node.runtime.StartupChecks;
@@ -110,7 +110,7 @@ public final class ServerCommand extends NodeCommand implements ServerInvocation
         }
         StartupChecks.requireAuditFile(loaded);
         LoggingSetup.apply(loaded.log());
-        return new NodeRunner(loaded, DefaultLease.NONE, time)
+        return new NodeRunner(loaded, DevOptions.NONE, time)
                 .runUntilStopped(() -> {}, () -> SystemdNotifier.reportReady(environment, time), () -> {});
     }
 

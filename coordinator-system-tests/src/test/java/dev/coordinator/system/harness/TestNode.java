@@ -76,6 +76,7 @@ public final class TestNode implements AutoCloseable {
             case DEV ->
                 startProcess(
                         "dev",
+                        "--small-epochs",
                         "--data=" + data(),
                         "--api-port=" + addresses().apiPort(),
                         "--http-port=" + addresses().httpPort(),

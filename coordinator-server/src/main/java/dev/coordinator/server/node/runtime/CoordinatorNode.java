@@ -8,7 +8,6 @@ import dev.coordinator.server.api.access.ApiSecurity;
 import dev.coordinator.server.api.backup.BackupContext;
 import dev.coordinator.server.api.backup.LastBackup;
 import dev.coordinator.server.api.call.ApiServerConfig;
-import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.call.StateAccess.SigningContext;
 import dev.coordinator.server.api.cluster.ClusterContext;
@@ -85,16 +84,15 @@ public final class CoordinatorNode implements AutoCloseable {
      * @throws IOException if the data directory is refused, the log can't be read or a port is in use; nothing is left running
      */
     public static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop) throws IOException {
-        return start(configuration, failStop, DefaultLease.NONE, Time.system());
+        return start(configuration, failStop, DevOptions.NONE, Time.system());
     }
 
     /** As above, for a development node. */
-    static CoordinatorNode start(
-            NodeConfiguration configuration, FailStop failStop, DefaultLease defaultLease, Time time)
+    static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop, DevOptions dev, Time time)
             throws IOException {
         NodeExecutors threads = new NodeExecutors(time);
         try {
-            return new NodeBuilder(configuration, threads, failStop, time).start(defaultLease);
+            return new NodeBuilder(configuration, threads, failStop, time).start(dev);
         } catch (IOException | RuntimeException failed) {
             threads.close();
             throw failed;
@@ -122,11 +120,11 @@ public final class CoordinatorNode implements AutoCloseable {
     /** Creates the parts in order and connects them. */
     private record NodeBuilder(NodeConfiguration configuration, NodeExecutors threads, FailStop failStop, Time time) {
 
-        CoordinatorNode start(DefaultLease defaultLease) throws IOException {
+        CoordinatorNode start(DevOptions dev) throws IOException {
             RevocationStore revocations = RevisionFactory.openFiles(configuration, time);
             NodeTlsContexts tls = NodeTlsContexts.open(configuration, time);
             ApiServerConfig apiServerConfig =
-                    ConfigurationMapper.apiServerConfig(configuration, tls.api(), defaultLease);
+                    ConfigurationMapper.apiServerConfig(configuration, tls.api(), dev.defaultLease());
             MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
             ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry, threads.auditWriter(), time);
             JvmHeap heap = new JvmHeap(time);
@@ -155,7 +153,9 @@ public final class CoordinatorNode implements AutoCloseable {
             StartupChecks.requireFreeAddresses(configuration);
             Path data = configuration.node().dataDir();
             commandPipeline.setInitialPolicy(new InitialPolicy(
-                    Math.max(TtlCap.INITIAL_MILLIS, defaultLease.millis()), DataDirectory.isAutomatic(data)));
+                    Math.max(TtlCap.INITIAL_MILLIS, dev.defaultLease().millis()),
+                    DataDirectory.isAutomatic(data),
+                    dev.countsEpochsFromClock()));
             UpgradeFile upgradeFile = new UpgradeFile(data, () -> DataDirectory.logGeneration(data));
             RaftNode log = RaftNode.start(
                     ConfigurationMapper.raft(configuration, tls.raft()),

@@ -2,7 +2,6 @@ package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.common.launch.MissingClassArchive;
 import dev.coordinator.common.launch.Preloader;
-import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.api.checkin.HandoverRehearsal;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
@@ -44,15 +43,15 @@ public final class NodeRunner {
     }
 
     private final NodeConfiguration configuration;
-    private final DefaultLease defaultLease;
+    private final DevOptions dev;
     private final Time time;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final FailStop failStop = new ProcessFailStop();
     private Optional<CoordinatorNode> node = Optional.empty();
 
-    public NodeRunner(NodeConfiguration configuration, DefaultLease defaultLease, Time time) {
+    public NodeRunner(NodeConfiguration configuration, DevOptions dev, Time time) {
         this.time = time;
-        this.defaultLease = defaultLease;
+        this.dev = dev;
         this.configuration = configuration;
     }
 
@@ -129,7 +128,7 @@ public final class NodeRunner {
             return;
         }
         preparation.prepare();
-        node = Optional.of(CoordinatorNode.start(configuration, failStop, defaultLease, time));
+        node = Optional.of(CoordinatorNode.start(configuration, failStop, dev, time));
     }
 
     private synchronized void stop(Runnable afterwards) {

@@ -29,6 +29,7 @@ final class PolicyCodec {
             case PolicyChange.ClearSitePreferences clear -> out.setClearSitePrefix(clear.prefix());
             case PolicyChange.CapTtl cap -> out.setCapTtlMs(cap.millis());
             case PolicyChange.AssumePredecessor _ -> out.setAssumePredecessor(true);
+            case PolicyChange.CountFromClock _ -> out.setAssumePredecessor(false);
             case PolicyChange.ConfirmTtlCap confirm -> out.setConfirmTtlCapMs(confirm.millis());
             case PolicyChange.SetStateBudget budget -> out.setStateBudgetBytes(budget.bytes());
         }
@@ -44,7 +45,8 @@ final class PolicyCodec {
             case CAP_TTL_MS -> new PolicyChange.CapTtl(in.getCapTtlMs());
             case CONFIRM_TTL_CAP_MS -> new PolicyChange.ConfirmTtlCap(in.getConfirmTtlCapMs());
             case STATE_BUDGET_BYTES -> new PolicyChange.SetStateBudget(in.getStateBudgetBytes());
-            case ASSUME_PREDECESSOR -> new PolicyChange.AssumePredecessor();
+            case ASSUME_PREDECESSOR ->
+                in.getAssumePredecessor() ? new PolicyChange.AssumePredecessor() : new PolicyChange.CountFromClock();
             case CHANGE_NOT_SET -> throw new DecodingException("a change of policy that this release does not know");
         };
         return new Command.ChangePolicy(change, OperatorActionCodec.decode(in.getActor()));

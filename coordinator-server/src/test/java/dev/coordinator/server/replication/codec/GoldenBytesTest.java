@@ -143,7 +143,7 @@ final class GoldenBytesTest {
 
         assertThatThrownBy(() -> LogEntryCodec.decode(later.toByteArray()))
                 .isInstanceOf(DecodingException.class)
-                .hasMessage("this release supports versions 1 to 10 of the lease rules, not version 11");
+                .hasMessage("this release supports versions 1 to 11 of the lease rules, not version 12");
     }
 
     @Test

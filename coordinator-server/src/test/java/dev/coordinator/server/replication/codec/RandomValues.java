@@ -122,7 +122,7 @@ public final class RandomValues {
 
     private PolicyChange policyChange() {
         return switch (random.nextInt(5)) {
-            case 3 -> new PolicyChange.AssumePredecessor();
+            case 3 -> bool() ? new PolicyChange.AssumePredecessor() : new PolicyChange.CountFromClock();
             case 0 -> new PolicyChange.PreferSite(prefix(), name());
             case 1 -> new PolicyChange.ClearSitePreferences(prefix());
             case 2 -> new PolicyChange.CapTtl(random.nextLong());
