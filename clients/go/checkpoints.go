@@ -31,12 +31,11 @@ type CheckpointError struct {
 
 func (e *CheckpointError) Error() string { return e.Reason + ": " + e.Message }
 
-// ReadCheckpoints returns the checkpoints for the work of this context: those that came with its grant, changed by its
+// ReadCheckpoints returns the checkpoints for the work or job of this context: those that came with its grant, changed by
 // confirmed writes and by operators. It needs no network.
 func ReadCheckpoints(ctx context.Context) Checkpoints {
-	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
-	if !found {
-		warnOfOtherContext("ReadCheckpoints")
+	lease := leaseOf(ctx, "ReadCheckpoints")
+	if lease == nil {
 		return Checkpoints{}
 	}
 	lease.run.mutex.Lock()
@@ -51,7 +50,7 @@ func ReadCheckpoints(ctx context.Context) Checkpoints {
 func WriteCheckpoints(ctx context.Context, values map[string]string) error {
 	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
 	if !found {
-		return &CheckpointError{"NOT_PRIMARY", "the context isn't derived from that of the work"}
+		return &CheckpointError{"NOT_PRIMARY", "the context isn't derived from that of the work or a job"}
 	}
 	lease.run.mutex.Lock()
 	result := lease.run.machine.write(lease.run.clock.now(), lease.grant, values)

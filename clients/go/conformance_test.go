@@ -265,7 +265,9 @@ func (r *scriptedRun) check(s step) error {
 			failure = errors.New(s.Failure)
 		}
 		r.machine.workEnded(r.clock.now(), r.machine.grant, failure)
-		r.machine.stopped(r.clock.now(), r.machine.grant)
+		if r.machine.resumeWork(r.clock.now(), r.machine.grant); r.machine.grant.stop {
+			r.machine.stopped(r.clock.now(), r.machine.grant)
+		}
 	case s.Leave:
 		r.machine.leave(r.clock.now())
 	default:

@@ -1,7 +1,6 @@
 package coordinator
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -53,25 +52,6 @@ func TestCheckInOnAUnixSocketDeclaresTheProcess(t *testing.T) {
 	var sent struct{ EndsWithProcess processIdentity }
 	if err := json.Unmarshal([]byte(<-bodies), &sent); err != nil || sent.EndsWithProcess.Pid != os.Getpid() {
 		t.Error(sent, err)
-	}
-}
-
-func TestJobHoldsTheLeaseAndIsSkippedOnAStandby(t *testing.T) {
-	membership := start(t, Member{Pool: "p", Instance: "a", Standalone: true}, nil)
-	job := membership.PrimaryOnly(func(ctx context.Context, _ uint64) error {
-		membership.Unelectable("sick")
-		<-ctx.Done()
-		if reason := StopReason(ctx); reason != "UNELECTABLE" {
-			t.Error(reason)
-		}
-		return WriteCheckpoints(ctx, map[string]string{"last": "1"})
-	})
-	var err error
-	if until(t, func() bool { err = job(); return err != ErrNotPrimary }); err != nil {
-		t.Error(err)
-	}
-	if err := job(); err != ErrNotPrimary {
-		t.Error(err)
 	}
 }
 

@@ -20,8 +20,9 @@ func TestClusterLearnsTheTypeOfAWrappedError(t *testing.T) {
 func TestNilPointerAsTheErrorOfTheWorkIsReported(t *testing.T) {
 	machine := newStateMachine(Member{}, []string{"http://n1"}, 5, log.New(io.Discard, "", 0))
 	var failure *CheckpointError
-	machine.workEnded(0, &grant{epoch: 7, end: time.Minute, stalls: never}, failure)
-	if !strings.HasSuffix(machine.unfit, "has failed after 0.0 s: *coordinator.CheckpointError") {
-		t.Error(machine.unfit)
+	held := &grant{epoch: 7, end: time.Minute, stalls: never}
+	machine.workEnded(0, held, failure)
+	if !strings.HasSuffix(held.unfit, "has failed after 0.0 s: *coordinator.CheckpointError") {
+		t.Error(held.unfit)
 	}
 }

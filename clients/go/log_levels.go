@@ -1,6 +1,9 @@
 package coordinator
 
-import "fmt"
+import (
+	"fmt"
+	"log"
+)
 
 // LevelLogger is a log with levels, such as *slog.Logger. The arguments are pairs of a key and a value.
 type LevelLogger interface {
@@ -19,6 +22,8 @@ func warnf(logger printer, format string, args ...any) {
 
 func (m Member) writeLog(line logLine) {
 	switch {
+	case m.Slog == nil && m.Logger == nil:
+		log.Print(line.text)
 	case m.Slog == nil:
 		m.Logger.Print(line.text)
 	case line.isWarning:

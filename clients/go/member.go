@@ -25,13 +25,14 @@ var ErrSuperseded = errors.New("another process has replaced this instance, or a
 // ErrRejected means that the cluster can never accept a value, such as the name of the pool. Test for it with errors.Is.
 var ErrRejected = errors.New("invalid member")
 
-// Member is an instance of a pool. Only Pool and Instance are required.
+// Member is an instance of a pool. Only Pool is required.
 type Member struct {
-	Pool, Instance string
-	Nodes          []string          // URLs of the cluster; default: the variable COORDINATOR_URLS
-	Address        string            // of the application, shown to others
-	Priority       int               // instances with a higher priority are preferred
-	Labels         map[string]string // shown to others; "site" defaults to COORDINATOR_SITE, or that of ConnectionFile
+	Pool     string
+	Instance string            // its id; default: the host name and a random suffix
+	Nodes    []string          // URLs of the cluster; default: the variable COORDINATOR_URLS
+	Address  string            // of the application, shown to others
+	Priority int               // instances with a higher priority are preferred
+	Labels   map[string]string // shown to others; "site" defaults to COORDINATOR_SITE, or that of ConnectionFile
 
 	// Paths of PEM files, and of a file with an access token. They are read again for every request.
 	CA, Certificate, Key, TokenFile string
@@ -59,7 +60,7 @@ type Member struct {
 	// unix:/run/coordinator-agent/http.sock. Don't set it if child processes do the work.
 	EndsWithProcess bool
 	// StateDir is a local directory by which a restarted process ends the lease of its dead predecessor; see ErrStateDirLocked.
-	// Don't set it if child processes do the work.
+	// It needs an Instance. Don't set it if child processes do the work.
 	StateDir string
 	// OnPrimaryChange is called in a goroutine of its own whenever Status.Primary has changed. A slow one skips changes.
 	OnPrimaryChange func(primary *Primary)
@@ -70,14 +71,16 @@ type Member struct {
 	connection  *connectionSource // ConnectionFile, once it is opened
 	defaultSite string
 	nearNodes   map[string]bool // the nodes in its site
+	jobs        []*scheduledJob
+	invalidJob  error
 }
 
 // Work is what only the primary does. It must return soon after ctx is done. Pass the epoch, the fencing token, to
 // everything that it writes. Between two steps, ctx.Err() checks the lease by the clock, without network.
 type Work func(ctx context.Context, epoch uint64) error
 
-// Run runs the work whenever this instance is primary, until ctx is done. Then it stops the work, releases the lease and
-// returns nil, or the *CheckpointError that the stopping work has returned.
+// Run runs the work and the jobs whenever this instance is primary, until ctx is done. Then it stops the work, waits for the
+// jobs, releases the lease and returns nil, or the *CheckpointError that the stopping work has returned. The work may be nil.
 //
 // The instance holds the lease for as long as the work runs. If the work returns early, another instance takes over. If
 // it returns an error while it needn't stop, the instance leaves the pool, and Run returns that error; see Retry.
@@ -91,11 +94,15 @@ func (m Member) Run(ctx context.Context, work Work) error {
 
 // Start is Run in the background. Call Wait before the process ends, so that the lease is released.
 func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
-	if m.Logger == nil {
-		m.Logger = log.Default()
+	if m.invalidJob != nil {
+		return nil, m.invalidJob
 	}
-	m, err := m.withConnectionFile()
+	key := m.key()
+	m, err := m.withInstanceID()
 	if err != nil {
+		return nil, err
+	}
+	if m, err = m.withConnectionFile(); err != nil {
 		return nil, err
 	}
 	if m, err = m.withSite(); err != nil {
@@ -116,8 +123,8 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.Pool == "" || m.Instance == "" || len(nodes) == 0 {
-		return nil, errors.New("a member needs a pool, an instance and the URL of a node")
+	if m.Pool == "" || len(nodes) == 0 {
+		return nil, errors.New("a member needs a pool and the URL of a node")
 	}
 	if err := m.validate(); err != nil {
 		return nil, err
@@ -140,21 +147,21 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 			return nil, fmt.Errorf("can't use StateDir: %w", err)
 		}
 	}
-	if work == nil {
-		work = holdLease
-	}
 	r := &run{
 		member:  m,
 		clock:   newLeaseClock(monotonic, uptime),
 		machine: newStateMachine(m, nodes, incarnation, logger),
 		wake:    make(chan struct{}, 1),
 		changed: make(chan struct{}, 1),
-		jobs:    map[uint64]runningJob{},
+		ctx:     ctx,
+		work:    work,
+
+		earlierProcesses: childrenOfThisProcess(),
 	}
 	r.joined = r.clock.now()
 	if m.Standalone {
 		warnf(logger, "%s/%s: standalone: there is no cluster, and every instance is primary", m.Pool, m.Instance)
-		r.transport = &standaloneNode{instance: m.Instance}
+		r.transport = &standaloneNode{instance: m.Instance, jobs: map[string]*standaloneJob{}}
 	} else {
 		logger.Printf("%s/%s: checking in at %s", m.Pool, m.Instance, strings.Join(nodes, ", "))
 		r.transport = newTransport(m)
@@ -173,8 +180,10 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 			state.keepUntil(ended, r.machine.registered, incarnation)
 		}()
 	}
+	startedMembers.Store(key, true)
 	go func() {
-		membership.err = r.loop(ctx, work)
+		membership.err = r.loop()
+		startedMembers.Delete(key)
 		continuePanic(membership.err)
 		close(ended)
 		<-unlocked
@@ -195,32 +204,32 @@ type run struct {
 	wake      chan struct{} // the application has changed something
 	changed   chan struct{} // the status may have changed
 
-	mutex   sync.Mutex // guards the member, the state machine and its grants
+	ctx              context.Context
+	work             Work // may be nil
+	joined           time.Duration
+	earlierProcesses processTable
+
+	mutex   sync.Mutex // guards the member, the state machine, its grants and the term
 	member  Member
 	machine *stateMachine
-
-	jobLease *leaseContext // of the work that runs, while jobs may begin
-
-	jobs      map[uint64]runningJob // by goroutine
-	joined    time.Duration
-	queueWake chan struct{} // nil unless a call waits for its turn
+	term    *term // nil unless something may run
+	failure error // of the work, for Run
 }
 
-func (r *run) loop(ctx context.Context, work Work) error {
+func (r *run) loop() error {
 	r.mutex.Lock() // released only while this waits
 	defer r.mutex.Unlock()
-	defer r.wakeQueuedCalls()
 	var (
-		working  *leaseContext // of the work that runs
-		stopped  = make(chan error, 1)
 		calling  *request
 		hangUp   = func() {}
 		answered chan outcome
-		leave    = ctx.Done()
-		failure  error
+		leave    = r.ctx.Done()
 	)
 	for {
-		now := r.clock.now()
+		now, wall := r.clock.now(), r.machine.wall()
+		r.noticeShutdown(now)
+		r.machine.expire(now)
+		r.supervise(now)
 		if next := r.machine.nextRequest(now); next != nil {
 			hangUp()
 			var call context.Context
@@ -228,40 +237,16 @@ func (r *run) loop(ctx context.Context, work Work) error {
 			calling, answered = next, make(chan outcome, 1)
 			go func(answered chan<- outcome) { answered <- r.transport.send(call, next) }(answered)
 		}
-		switch held := r.machine.grant; {
-		case working != nil:
-			if working.grant.mustStop(now) {
-				working.cancel(working.grant.stopCause(now))
-			}
-			if working.Context.Err() != nil {
-				r.warnOfLongStop(now, working.grant)
-			}
-		case r.machine.over != "":
+		if r.machine.inFlight == nil {
+			hangUp() // ends a long poll whose response is void
+		}
+		if r.term == nil && r.machine.over != "" {
 			hangUp()
-			if failure == nil && r.machine.over == "superseded" {
-				failure = ErrSuperseded
-			}
-			if r.machine.over == "rejected" {
-				failure = fmt.Errorf("%w: %s", ErrRejected, r.machine.failure)
-			}
-			if failure == nil && r.member.ReturnStopErrors && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-				failure = ctx.Err()
-			}
-			return failure
-		case held != nil && held.stopped: // waits for its writes
-		case held != nil && held.mustStop(now):
-			r.machine.stopped(now, held) // has ended before its work began
-			continue
-		case held != nil:
-			inner, cancel := withCancelCause(ctx)
-			working = &leaseContext{inner, cancel, r, held}
-			r.jobLease = working
-			go func(lease *leaseContext) { stopped <- r.perform(work, lease) }(working)
+			return r.result()
 		}
 
 		signal(r.changed)
-		r.wakeQueuedCalls()
-		pause := time.NewTimer(r.pause(now))
+		pause := time.NewTimer(r.pause(now, wall))
 		r.mutex.Unlock()
 		select {
 		case <-pause.C:
@@ -271,7 +256,6 @@ func (r *run) loop(ctx context.Context, work Work) error {
 		case <-leave:
 			r.mutex.Lock()
 			leave = nil
-			r.machine.leave(r.clock.now())
 		case result := <-answered:
 			r.mutex.Lock()
 			hangUp()
@@ -281,39 +265,33 @@ func (r *run) loop(ctx context.Context, work Work) error {
 			} else {
 				r.machine.answered(r.clock.now(), calling, result.status, result.retryAfter, result.body)
 			}
-		case err := <-stopped:
-			r.mutex.Lock()
-			now := r.clock.now()
-			if ctx.Err() != nil {
-				r.machine.leave(now)
-			}
-			hasFailed := false
-			_, hasPanicked := err.(*workPanic)
-			if asked := working.grant.mustStop(now); asked && isOnlyCancellation(ctx, err) {
-				err = nil
-			} else if hasPanicked || err != nil && !asked && !r.member.Retry {
-				failure, leave, hasFailed = err, nil, true
-			} else if r.machine.leaving && errors.As(err, new(*CheckpointError)) { // the last checkpoint is lost
-				failure = err
-			} else if ctx.Err() != nil && r.member.ReturnStopErrors {
-				failure = err
-			}
-			r.machine.workEnded(now, working.grant, err)
-			r.machine.stopped(now, working.grant)
-			if hasFailed {
-				r.machine.leave(now)
-			}
-			working = nil
 		}
 		pause.Stop()
-		if r.machine.inFlight == nil {
-			hangUp() // ends a long poll whose response is void
-		}
 	}
 }
 
-// pause returns the time until the next request is due or the work must stop.
-func (r *run) pause(now time.Duration) time.Duration {
+func (r *run) noticeShutdown(now time.Duration) {
+	if r.ctx.Err() != nil {
+		r.machine.leave(now)
+	}
+}
+
+func (r *run) result() error {
+	switch {
+	case r.failure != nil:
+		return r.failure
+	case r.machine.rejection != "":
+		return fmt.Errorf("%w: %s", ErrRejected, r.machine.rejection)
+	case r.machine.over == "superseded":
+		return ErrSuperseded
+	case r.member.ReturnStopErrors && errors.Is(r.ctx.Err(), context.DeadlineExceeded):
+		return r.ctx.Err()
+	}
+	return nil
+}
+
+// pause returns the time until the next request or job is due, or something must stop.
+func (r *run) pause(now time.Duration, wall time.Time) time.Duration {
 	pause := check
 	if due := r.machine.due - now; due > 0 && due < pause {
 		pause = due
@@ -324,27 +302,10 @@ func (r *run) pause(now time.Duration) time.Duration {
 	if held := r.machine.grant; held != nil && now < held.stalls {
 		pause = shorter(pause, held.stalls-now)
 	}
-	return pause
-}
-
-// leaseContext is done when the work must stop.
-type leaseContext struct {
-	context.Context
-	cancel func(cause error)
-	run    *run
-	grant  *grant
-}
-
-// Err reads the lease clock, because after a suspension Done may be up to a second late.
-func (c *leaseContext) Err() error {
-	c.run.mutex.Lock()
-	now := c.run.clock.now()
-	ended, cause := c.grant.mustStop(now), c.grant.stopCause(now)
-	c.run.mutex.Unlock()
-	if ended {
-		c.cancel(cause)
+	if held := r.machine.grant; held != nil {
+		pause = shorter(pause, held.runs.untilNext(now, wall))
 	}
-	return c.Context.Err()
+	return pause
 }
 
 // nodeURLs parses a list of URLs, separated by commas or spaces. The scheme may be omitted; https admits no other.

@@ -1,9 +1,13 @@
 package coordinator
 
 import (
-	"context"
 	"reflect"
 	"time"
+)
+
+const (
+	firstResponse = 10 * time.Second      // after the start, until which WaitForRole waits
+	roleCheck     = 20 * time.Millisecond // between two checks of the role
 )
 
 // Membership is a member that has started. Any goroutine may call its methods. Only Wait and WaitForRole block.
@@ -17,6 +21,22 @@ type Membership struct {
 func (m *Membership) Wait() error {
 	<-m.done
 	return m.err
+}
+
+// WaitForRole waits until this instance knows whether it is primary. It returns ten seconds after Start at the latest, or
+// when the context of Start ends, and tells whether the role is known.
+func (m *Membership) WaitForRole() bool {
+	for {
+		m.run.mutex.Lock()
+		machine := m.run.machine
+		isKnown := machine.highest > 0 || machine.last.seq > 0 && machine.challenges == 0
+		givesUp := machine.leaving || machine.over != "" || m.run.clock.now() >= m.run.joined+firstResponse
+		m.run.mutex.Unlock()
+		if isKnown || givesUp {
+			return isKnown
+		}
+		time.Sleep(roleCheck)
+	}
 }
 
 // Status returns the role of this instance, the primary, and why check-ins fail.
@@ -98,41 +118,4 @@ func signal(channel chan<- struct{}) {
 	case channel <- struct{}{}:
 	default:
 	}
-}
-
-type leaseKey struct{}
-
-// Value makes the lease available to contexts that are derived from that of the work.
-func (c *leaseContext) Value(key any) any {
-	if key == (leaseKey{}) {
-		return c
-	}
-	return c.Context.Value(key)
-}
-
-// Progress reports that the work of this context advances: Member.ProgressDeadline begins again.
-func Progress(ctx context.Context) {
-	if lease, found := ctx.Value(leaseKey{}).(*leaseContext); found {
-		lease.run.mutex.Lock()
-		defer lease.run.mutex.Unlock()
-		lease.run.machine.progress(lease.run.clock.now(), lease.grant)
-	} else {
-		warnOfOtherContext("Progress")
-	}
-}
-
-// SignedToken returns the latest signed fencing token for the work of this context. Read it for every write. It is empty
-// without Member.SignedTokensFor, if the lease has ended, or if the cluster can't sign.
-func SignedToken(ctx context.Context) string {
-	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
-	if !found {
-		warnOfOtherContext("SignedToken")
-		return ""
-	}
-	lease.run.mutex.Lock()
-	defer lease.run.mutex.Unlock()
-	if lease.grant != lease.run.machine.grant || lease.run.clock.now() >= lease.grant.end {
-		return ""
-	}
-	return lease.grant.signedToken
 }

@@ -22,15 +22,8 @@ type processIdentity struct {
 
 // currentProcess returns nil on a system without /proc.
 func currentProcess() *processIdentity {
-	const startTicksField = 19 // counted from the field after the name of the command
-	stat, _ := os.ReadFile("/proc/self/stat")
-	// The name of the command is in parentheses, and may itself contain spaces and parentheses.
-	fields := strings.Fields(string(stat[strings.LastIndex(string(stat), ")")+1:]))
-	if len(fields) <= startTicksField {
-		return nil
-	}
-	ticks, err := strconv.ParseUint(fields[startTicksField], 10, 64)
-	if err != nil {
+	self, isAlive := readStat(os.Getpid(), "/proc/self/stat")
+	if !isAlive {
 		return nil
 	}
 	mounts, _ := os.ReadFile("/proc/self/mountinfo")
@@ -38,7 +31,7 @@ func currentProcess() *processIdentity {
 	if err != nil {
 		return nil
 	}
-	return &processIdentity{os.Getpid(), ticks, firstMountID}
+	return &processIdentity{self.pid, self.startTicks, firstMountID}
 }
 
 // processDeclaration is the state of Member.EndsWithProcess.

@@ -4,15 +4,23 @@ import (
 	"context"
 	"encoding/json"
 	"sync"
+	"time"
 )
 
-// standaloneNode replaces the cluster: it grants the lease whenever the instance is electable. Epochs begin at 1.
+// standaloneNode replaces the cluster: it grants the lease whenever the instance is electable, and plans the jobs that
+// have a delay. Epochs follow the wall clock in microseconds, so that a fence accepts them after a restart.
 type standaloneNode struct {
 	instance string
 
 	mutex       sync.Mutex // a request whose response is void may still be served
 	epoch       uint64
 	checkpoints map[string]string
+	jobs        map[string]*standaloneJob
+}
+
+type standaloneJob struct {
+	started time.Time // due time of the run that hasn't ended; zero: none
+	next    time.Time
 }
 
 func (n *standaloneNode) send(_ context.Context, r *request) outcome {
@@ -31,11 +39,17 @@ func (n *standaloneNode) send(_ context.Context, r *request) outcome {
 		epoch := r.body["holdingEpoch"]
 		if !holds {
 			n.epoch++
+			if clock := uint64(time.Now().UnixMicro()); n.epoch < clock {
+				n.epoch = clock
+			}
 			epoch, response["reason"] = text(n.epoch), "ROLE_REASON_GRANTED"
 		}
 		response["epoch"], response["leaseValidMs"] = epoch, text(uint64(maxLease.Milliseconds()))
 		if w, found := r.body["checkpointWrite"].(*write); found {
 			response["checkpointWrite"] = n.write(w.Values)
+		}
+		if question, found := r.body["planJobs"].(*planJobs); found {
+			response["jobPlan"] = n.plan(question)
 		}
 		response["checkpoints"] = map[string]any{"values": n.checkpoints}
 		response["primary"] = map[string]any{
@@ -53,6 +67,34 @@ func (n *standaloneNode) write(changes map[string]string) map[string]string {
 	}
 	n.checkpoints = values
 	return map[string]string{"outcome": "CHECKPOINT_OUTCOME_CONFIRMED"}
+}
+
+func (n *standaloneNode) plan(question *planJobs) (plan jobPlan) {
+	for _, asked := range question.Jobs {
+		answer := plannedJob{Name: asked.Job.Name}
+		job, isKnown := n.jobs[answer.Name]
+		if !isKnown {
+			job = &standaloneJob{next: question.Now}
+			n.jobs[answer.Name] = job
+		}
+		if asked.Job.Cron == "" {
+			answer.Start, answer.Next = job.plan(asked, question.Now)
+		} else if !isKnown {
+			answer.Warnings = []string{"never runs in standalone mode. A cron line needs a node: `coordinator-server dev`"}
+		}
+		plan.Jobs = append(plan.Jobs, answer)
+	}
+	return plan
+}
+
+func (j *standaloneJob) plan(asked jobToPlan, now time.Time) (start, next time.Time) {
+	if asked.LastRun != nil && asked.LastRun.Due.Equal(j.started) {
+		j.started, j.next = time.Time{}, now.Add(time.Duration(asked.Job.DelayMs)*time.Millisecond)
+	}
+	if j.started.IsZero() && !asked.StartNone && !now.Before(j.next) {
+		j.started = j.next.Truncate(time.Second)
+	}
+	return j.started, j.next
 }
 
 func (n *standaloneNode) close() {}

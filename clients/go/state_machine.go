@@ -11,7 +11,6 @@ import (
 	"sort"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -45,23 +44,40 @@ type grant struct {
 	stop   bool   // the work was asked to stop
 	reason string // why; see StopReason
 
-	begin       time.Duration
+	isEnding  bool          // the stop can't be taken back, and no run starts
+	endReason string        // why the cluster has ended the lease, if it has
+	valid     time.Duration // the longest that a response has granted
+	keptUntil time.Duration // no release before, because something may still run on a server
+
+	begin       time.Duration // of the work
 	stalls      time.Duration // unless the work reports progress
 	signedToken string
-	jobs        sync.WaitGroup // calls of PrimaryOnly that run
-	isStopSeen  bool           // by warnOfLongStop
-	stopWarning time.Duration  // when that warns
+	unfit       string // why the instance rests after this term
+
+	hasBegun     bool // nothing of an earlier grant runs any more
+	runs         jobRuns
+	isTurnOfJobs bool // if a write waits too
 
 	checkpoints Checkpoints
 	queue       checkpointQueue
-	stopped     bool          // the work has ended
-	releases    bool          // it has done so without having been asked to
+	stopped     bool          // the work, the runs and their processes have ended
+	releases    bool          // the work has ended without having been asked to
 	replacedEnd time.Duration // end before another run replaced this one; the cluster still accepts its writes
 }
 
 func (g *grant) writesEnd() time.Duration { return longer(g.end, g.replacedEnd) }
 
 func (g *grant) mustStop(now time.Duration) bool { return g.stop || now >= g.end || now >= g.stalls }
+
+// mayEnd is false after a move was cancelled.
+func (g *grant) mayEnd(now time.Duration) bool {
+	return g.isEnding || now >= g.end || g.runs.isDraining && g.runs.startsNone
+}
+
+// awaitsNews tells whether long polls are useful. A node never delays its response to a primary that drains.
+func (g *grant) awaitsNews() bool {
+	return !g.runs.isDraining && (!g.isEnding || len(g.runs.running) > 0)
+}
 
 type request struct {
 	node, path    string
@@ -70,12 +86,15 @@ type request struct {
 	sent, timeout time.Duration
 	wait          time.Duration // how long the node may delay its response
 	returns       bool          // an extra check-in that tries the first node again
+	describedJobs int
+	awaitedJob    string
 }
 
 // stateMachine is one membership, without clock, goroutines or network. Times are those of the lease clock. It decides
 // what to send and whether this instance is primary. One request is under way at a time.
 //
-// Call nextRequest when due, and report what became of each request. Report the end of the work with stopped.
+// Call nextRequest when due, and report what became of each request. Report the end of the work with workEnded, and
+// that of the whole term with stopped.
 //
 // It follows the rules in docs/reference/client-rules.md; clients/conformance tests them.
 type stateMachine struct {
@@ -84,6 +103,15 @@ type stateMachine struct {
 	due      time.Duration
 	over     string // "left", "superseded" or "rejected"
 	failure  string // of the latest check-in
+
+	jobs         []*scheduledJob
+	acceptedJobs int              // a node has accepted so many of them
+	rejection    string           // what the cluster can never accept
+	wall         func() time.Time // by which jobs are due
+
+	isStandalone      bool
+	silentUntil       time.Duration // lets a lease expire
+	hasWarnedOfEpochs bool
 
 	name, path  string
 	nodes       []string
@@ -101,10 +129,9 @@ type stateMachine struct {
 	failures    int
 	leaving     bool
 	workFailure map[string]string // for a leave, until a node has confirmed the release
-	skippedJobs skippedJobs
-	givesUp     time.Duration   // when leaving; 0 before
-	role        string          // last logged role
-	logged      map[string]bool // failures logged since the last response
+	givesUp     time.Duration     // when leaving; 0 before
+	role        string            // last logged role
+	logged      map[string]bool   // failures logged since the last response
 
 	prompt                bool          // whether the next response must not be delayed
 	renewBy               time.Duration // when the next renewal must be confirmed
@@ -173,6 +200,9 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 		random:      random,
 		logged:      map[string]bool{},
 
+		jobs:             m.jobs,
+		wall:             time.Now,
+		isStandalone:     m.Standalone,
 		declaration:      processDeclaration{wanted: m.EndsWithProcess && !m.Standalone, process: currentProcess()},
 		registered:       make(chan struct{}),
 		notices:          map[string]bool{},
@@ -184,10 +214,23 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 	}
 }
 
-// nextRequest returns the request that is due, if any. Only writes are sent between the end of a lease and that of its work.
+// nextRequest returns the request that is due, if any. Only writes and the ends of runs are sent between the end of a lease
+// and that of its work.
 func (m *stateMachine) nextRequest(now time.Duration) *request {
 	m.expire(now)
-	if m.over != "" || m.inFlight != nil || now < m.due || m.grant != nil && now >= m.grant.end && !m.isWriting() {
+	if now < m.silentUntil {
+		if m.leaving {
+			m.left()
+		}
+		return nil
+	}
+	wall := m.wall()
+	question := m.question(now, wall)
+	if len(question) > 0 && m.maySendNow() {
+		m.sendNow(now)
+	}
+	isUrgent := m.isWriting() || len(question) > 0
+	if m.over != "" || m.inFlight != nil || now < m.due || m.grant != nil && now >= m.grant.end && !isUrgent {
 		return nil
 	}
 	m.seq++ // for every attempt, also a retry
@@ -207,11 +250,14 @@ func (m *stateMachine) nextRequest(now time.Duration) *request {
 		}
 	} else {
 		r.path, r.timeout = m.path+":checkIn", maxTimeout
-		m.prompt = m.prompt || m.isWriting()
+		m.prompt = m.prompt || isUrgent
 		if m.returning && !m.prompt && !m.leaving {
 			r.node, r.returns, r.timeout = m.first, true, shorter(returnTimeout, m.interval/4)
 		}
 		m.report(now, r)
+		if m.grant != nil {
+			m.grant.askOrWrite(now, wall, r, question)
+		}
 	}
 	if r.timeout < minPause {
 		r.timeout = minPause
@@ -228,6 +274,7 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 		r.body["electable"], r.body["unelectableReason"] = false, reason
 	}
 	m.declareProcess(r)
+	m.describeJobs(r)
 	if len(m.supersedes) > 0 {
 		r.body["supersedes"] = m.supersedes
 	}
@@ -237,7 +284,7 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	switch {
 	case m.grant != nil:
 		r.body["holdingEpoch"] = text(m.grant.epoch)
-		m.grant.queue.attachTo(r.body)
+		m.reportWork(r)
 		if half := (m.grant.writesEnd() - now) / 2; half < r.timeout {
 			r.timeout = half // leaves time to try another node
 		}
@@ -246,12 +293,12 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	case m.known:
 		r.body["holdingEpoch"] = "0"
 	}
-	longPoll := r.body["holdingEpoch"] != nil && !m.prompt && !r.returns && (m.grant == nil || !m.grant.stop)
+	longPoll := r.body["holdingEpoch"] != nil && !m.prompt && !r.returns && (m.grant == nil || m.grant.awaitsNews())
 	r.timeout = shorter(r.timeout, m.patience.timeout(longPoll, m.failures))
 	if longPoll {
 		wait := shorter(m.waitLimit(now), r.timeout*8/10)
 		if m.grant != nil { // a delayed renewal counts only when its response arrives
-			wait = shorter(wait, m.renewBy-now)
+			wait = shorter(wait, shorter(m.renewBy-now, m.interval/2))
 		} else {
 			wait = shorter(wait, m.fitAt-now)
 		}
@@ -302,6 +349,21 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 		m.left()
 		return
 	}
+	isInvalid := status == 400 && strings.Contains(string(body), `"INVALID_FIELD"`)
+	if isInvalid && m.last.seq == 0 {
+		m.over, m.inFlight, m.failure, m.rejection = "rejected", nil, message(body), message(body)
+		warnf(m.logger, "%s: the cluster can never accept this instance: %s", m.name, m.failure)
+		return
+	}
+	if isInvalid && r.describedJobs > m.acceptedJobs {
+		m.rejectNewJobs(now, message(body))
+		return
+	}
+	if m.grant != nil && r.body["planJobs"] != nil && status != 200 && status < 500 && !transient {
+		m.postponeQuestion(now, fmt.Sprintf("%d: %s", status, message(body)))
+		m.repeat(now, true)
+		return
+	}
 	if status == 400 && r.body["checkpointWrite"] != nil && strings.Contains(string(body), `"STALE_SEQUENCE"`) {
 		// A proxy may have sent the request twice, and the first copy was applied.
 		m.retry(now, fmt.Sprintf("%d: %s", status, message(body)), strconv.Itoa(status), 0)
@@ -315,11 +377,6 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 	if m.grant != nil && r.body["checkpointWrite"] != nil && status != 200 && status < 500 && !transient {
 		m.grant.queue.rejected(fmt.Sprintf("%d: %s", status, message(body)))
 		m.repeat(now, true)
-		return
-	}
-	if status == 400 && m.last.seq == 0 && strings.Contains(string(body), `"INVALID_FIELD"`) {
-		m.over, m.inFlight, m.failure = "rejected", nil, message(body)
-		warnf(m.logger, "%s: the cluster can never accept this instance: %s", m.name, m.failure)
 		return
 	}
 	if (status == 502 || status == 504) && m.shortensWaits(now, r, status == 504) {
@@ -398,9 +455,9 @@ func (m *stateMachine) spread(now time.Duration) time.Duration {
 	return m.between(unit, 5*unit)
 }
 
-// progress begins the deadline of this grant again, unless it has passed.
+// progress begins the deadline of this grant again, unless it has passed or the work has ended.
 func (m *stateMachine) progress(now time.Duration, g *grant) {
-	if now < g.stalls {
+	if now < g.stalls && g.stalls != never {
 		g.stalls = now + m.progressDeadline
 	}
 }
@@ -424,10 +481,10 @@ func (m *stateMachine) workEnded(now time.Duration, g *grant, failure error) {
 	}
 	if rests {
 		m.rest = shorter(maxRest, longer(time.Second, 2*m.rest))
-		m.unfit, m.fitAt = end, now+m.rest
+		g.unfit = end
 		if failure != nil {
-			m.unfit = shortened(end + ": " + typeOf(failure))
-			m.workFailure = map[string]string{"epoch": text(g.epoch), "reason": m.unfit}
+			g.unfit = shortened(end + ": " + typeOf(failure))
+			m.workFailure = map[string]string{"epoch": text(g.epoch), "reason": g.unfit}
 		}
 		if m.rest > time.Second {
 			line += fmt.Sprintf("; unelectable for %.0f s. The lease is held only while the work runs", m.rest.Seconds())
@@ -437,6 +494,30 @@ func (m *stateMachine) workEnded(now time.Duration, g *grant, failure error) {
 		warnf(m.logger, "%s: %s", m.name, line)
 	} else {
 		m.logger.Printf("%s: %s", m.name, line)
+	}
+	if asked && failure != nil {
+		m.keepLease(now, g)
+	}
+	if g.releases = !asked; !asked || failure != nil {
+		g.askToStop(now, "RELEASED")
+	}
+	if now < g.stalls {
+		g.stalls = never
+	}
+}
+
+// resumeWork takes the stop of a cancelled move back. The work that was asked to stop must have ended.
+func (m *stateMachine) resumeWork(now time.Duration, g *grant) {
+	if g.stop && !g.mayEnd(now) {
+		g.stop, g.reason, g.begin, g.stalls = false, "", now, now+m.progressDeadline
+		m.logger.Printf("%s: the move was cancelled, and epoch %d continues", m.name, g.epoch)
+	}
+}
+
+// keepLease follows an error after a request to stop. That may have ended only the wait for a statement on a server.
+func (m *stateMachine) keepLease(now time.Duration, g *grant) {
+	if !m.isStandalone {
+		g.keptUntil = now + g.valid
 	}
 }
 
@@ -475,19 +556,28 @@ func (m *stateMachine) unelectableReason() string {
 // reportSoon ends only a long poll for a changed report. So frequent changes can't prevent all renewals.
 func (m *stateMachine) reportSoon(now time.Duration) {
 	m.prompt = true
-	if m.inFlight != nil && m.inFlight.wait > 0 || m.inFlight == nil && m.failures == 0 {
+	if m.maySendNow() {
 		m.sendNow(now)
 	}
 }
 
-// stopped means that the work of this grant has stopped. It gives up the lease if nothing else has asked it to stop.
+func (m *stateMachine) maySendNow() bool {
+	return m.inFlight != nil && m.inFlight.wait > 0 || m.inFlight == nil && m.failures == 0
+}
+
+// stopped means that the work of this grant, its runs and their processes have ended. It gives up the lease.
 func (m *stateMachine) stopped(now time.Duration, g *grant) {
 	m.expire(now)
 	if g == m.grant {
 		if m.unfit != "" && m.fitAt == never { // it has stalled
 			m.fitAt = now + time.Second
 		}
-		g.releases = !g.mustStop(now)
+		if g.unfit != "" {
+			m.unfit, m.fitAt = g.unfit, now+m.rest
+		}
+		if now >= g.writesEnd() {
+			g.keptUntil = 0
+		}
 		g.askToStop(now, "RELEASED")
 		g.stopped = true
 		g.end = shorter(g.end, now+leavePatience) // for writes that still wait
@@ -547,7 +637,12 @@ func (m *stateMachine) sendNow(now time.Duration) {
 func (m *stateMachine) expire(now time.Duration) {
 	if m.grant != nil && now >= m.grant.end && !m.grant.stop {
 		warnf(m.logger, "%s: the lease has ended", m.name)
-		m.grant.stop = true
+		m.grant.stop, m.grant.isEnding = true, true
+	}
+	if m.grant != nil {
+		if m.grant.runs.advance(now); m.grant.runs.isDraining && m.grant.runs.startsNone {
+			m.grant.askToStop(now, "STEP_DOWN")
+		}
 	}
 	if m.grant != nil && now >= m.grant.writesEnd() {
 		m.grant.queue.leaseEnded()
@@ -556,11 +651,15 @@ func (m *stateMachine) expire(now time.Duration) {
 		if m.released = 0; m.grant.releases {
 			m.released = m.grant.epoch
 		}
+		if m.silentUntil = m.grant.keptUntil; now < m.silentUntil {
+			warnf(m.logger, "%s: lets the lease of epoch %d expire, because the work or a job has returned an error "+
+				"after it was asked to stop. What it has started may still run", m.name, m.grant.epoch)
+		}
 		m.grant, m.known = nil, true
 		m.sendNow(now)
 	}
 	if m.grant != nil && m.grant.stalls <= now && now < m.grant.end && m.unfit == "" && !m.grant.stopped {
-		m.grant.stop = true
+		m.grant.stop, m.grant.isEnding = true, true
 		m.unfit = fmt.Sprintf("the work has made no progress for %g s", m.progressDeadline.Seconds())
 		m.reportSoon(now)
 		warnf(m.logger, "%s: %s, and must stop", m.name, m.unfit)
@@ -574,7 +673,7 @@ func (m *stateMachine) endLease(now time.Duration, reason string) {
 	if m.grant != nil {
 		m.grant.askToStop(now, reason)
 		if now < m.grant.end {
-			m.grant.end = now
+			m.grant.end, m.grant.endReason = now, reason
 		}
 		if now >= m.grant.writesEnd() {
 			m.grant.queue.leaseEnded()
@@ -617,9 +716,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	if m.grant == nil || !m.grant.releases {
 		m.workFailure = nil
 	}
-	if a.primary.Instance != "" && a.epoch == 0 {
-		m.skippedJobs.primarySeen = now
-	}
+	m.acceptedJobs = r.describedJobs
 	m.applyProcessWatch(r, a.processWatch)
 	if len(m.supersedes) > 0 && !challenged && a.role != "ROLE_SUPERSEDED" {
 		m.supersedes = nil
@@ -627,6 +724,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	}
 	if m.grant != nil {
 		m.grant.queue.answered(a.epoch, a.writeOutcome, a.writeMessage, a.checkpoints != nil)
+		m.applyPlan(now, r, a.jobPlan)
 	}
 	switch a.role {
 	case "ROLE_SUPERSEDED":
@@ -693,11 +791,10 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		if now < m.grant.end && m.grant.end < end && !m.grant.stopped {
 			m.grant.end = end
 		}
-		if draining {
-			m.grant.askToStop(now, "STEP_DOWN")
-		}
+		m.grant.runs.follow(r.sent, a.jobRequests, draining)
 	case a.epoch <= m.highest || draining || m.leaving || m.unelectableReason() != "": // ended here, or ends before it begins
 		m.known = true
+		m.warnOfEarlierEpoch(a.epoch)
 		if m.highest < a.epoch {
 			m.endLease(now, "EPOCH_ENDED")
 			m.highest = a.epoch
@@ -707,14 +804,12 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		}
 	case now < end:
 		m.endLease(now, "EPOCH_ENDED") // the work of an older grant may still be stopping
-		m.highest = a.epoch
+		m.highest, m.hasWarnedOfEpochs = a.epoch, false
 		m.grant = &grant{epoch: a.epoch, end: end, begin: now, stalls: now + m.progressDeadline}
+		m.grant.runs.follow(r.sent, a.jobRequests, false)
 		if a.checkpoints == nil {
 			m.grant.checkpoints.MayBeOld = true
 			warnf(m.logger, "%s: the agent or node at %s has delivered no checkpoints. Upgrade it first", m.name, r.node)
-		}
-		if jobs := strings.Join(m.skippedJobs.takeUnattended(a.valid), ", "); jobs != "" {
-			warnf(m.logger, "%s: runs may be lost: this instance has skipped these jobs while no primary may have worked: %s", m.name, jobs)
 		}
 	case a.valid > 0:
 		m.due = now + minPause // the response came too late
@@ -726,13 +821,28 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		if a.checkpoints != nil {
 			m.grant.checkpoints = *a.checkpoints
 		}
+		m.grant.valid = longer(m.grant.valid, a.valid)
+		m.prompt = m.prompt || m.grant.runs.awaitedJob() != r.awaitedJob
 		m.renewBy = m.due
-		if wait := shorter(m.waitLimit(now), (m.due-r.sent)/2); wait >= minWait && !m.grant.stop {
+		if wait := shorter(m.waitLimit(now), (m.due-r.sent)/2); wait >= minWait && m.grant.awaitsNews() {
 			m.due -= wait              // the next renewal is a long poll that ends when the interval does
 			if m.declaration.watched { // only a request that is under way notices that the agent has restarted
 				m.due = shorter(m.due, longer(now, r.sent+standbyPause))
 			}
+			if r.wait == 0 && (r.body["checkpointWrite"] != nil || len(m.jobs) > 0) { // opens the long poll again
+				m.due = shorter(m.due, now+minPause)
+			}
 		}
+	}
+}
+
+// warnOfEarlierEpoch explains why a pool stands still after its cluster has lost its data.
+func (m *stateMachine) warnOfEarlierEpoch(epoch uint64) {
+	if 0 < epoch && epoch < m.highest && !m.hasWarnedOfEpochs {
+		m.hasWarnedOfEpochs = true
+		warnf(m.logger, "%s: starts no work in epoch %d, because it has had epoch %d already. The cluster has probably been "+
+			"installed again without its data. Restore a backup, or restart this process and reset the epochs that your "+
+			"resources remember", m.name, epoch, m.highest)
 	}
 }
 
@@ -802,6 +912,10 @@ type response struct {
 	processWatch                       *processWatch
 	writeOutcome, writeMessage, notice string
 	budgetNotice                       string
+
+	jobPlan           *jobPlan
+	jobRequests       jobRequests
+	jobReportRevision uint64
 }
 
 // parse reads the response to a check-in. Values out of range never grant a lease.
@@ -821,12 +935,17 @@ func parse(body []byte) (response, error) {
 		LeaseTTLNotice  string
 		BudgetNotice    string
 		ProcessWatch    *processWatch
+
+		JobPlan           *jobPlan
+		JobRequests       jobRequests
+		JobReportRevision uint64 `json:",string"`
 	}
 	if err := json.Unmarshal(body, &raw); err != nil {
 		return response{}, err
 	}
 	a := response{role: raw.Role, reason: raw.Reason, signedToken: raw.SignedFencingToken}
 	a.nextInLine, a.paused, a.processWatch = raw.NextInLine, raw.Paused, raw.ProcessWatch
+	a.jobPlan, a.jobRequests, a.jobReportRevision = raw.JobPlan, raw.JobRequests, raw.JobReportRevision
 	a.checkpoints, a.notice = raw.Checkpoints, raw.LeaseTTLNotice
 	a.writeOutcome = strings.TrimPrefix(raw.CheckpointWrite.Outcome, "CHECKPOINT_OUTCOME_")
 	a.writeMessage, a.budgetNotice = raw.CheckpointWrite.Message, raw.BudgetNotice

@@ -39,7 +39,7 @@ func (m *stateMachine) status(now time.Duration) Status {
 		status.Role = "SUPERSEDED"
 	case m.over != "":
 		status.Role = "CLOSED"
-	case holds && m.grant.mustStop(now):
+	case holds && (m.grant.mayEnd(now) || m.grant.runs.isDraining || now >= m.grant.stalls):
 		status.Role = "DRAINING"
 	case holds:
 		status.Role = "PRIMARY"

@@ -5,25 +5,19 @@ import (
 	"time"
 )
 
-// StopReason returns why the work of this context must stop, or "" while it may continue. It is the first reason.
+// StopReason returns why the work or job of this context must stop, or "" while it may continue. It is the first reason.
 //
-// The lease is held until the work has returned after STEP_DOWN, UNELECTABLE, NO_PROGRESS, RELEASED
-// and CLOSED. It has already ended after LEASE_ENDED, EPOCH_ENDED and SUPERSEDED.
+// The lease is held until the work has returned after STEP_DOWN, UNELECTABLE, NO_PROGRESS and CLOSED, and until a job has
+// after TIMED_OUT, STOPPED and INTERRUPTED. It has already ended after LEASE_ENDED, EPOCH_ENDED and SUPERSEDED. RELEASED
+// means that the function has returned.
 func StopReason(ctx context.Context) string {
-	lease, found := ctx.Value(leaseKey{}).(*leaseContext)
-	if !found {
-		warnOfOtherContext("StopReason")
+	lease := leaseOf(ctx, "StopReason")
+	if lease == nil {
 		return ""
 	}
 	lease.run.mutex.Lock()
 	defer lease.run.mutex.Unlock()
-	if reason := lease.grant.stopReason(lease.run.clock.now()); reason != "" || lease.Context.Err() == nil {
-		return reason
-	}
-	if lease.run.jobLease == lease { // The work still runs, so the application has ended the context.
-		return "CLOSED"
-	}
-	return "RELEASED"
+	return lease.stopReason(lease.run.clock.now())
 }
 
 func (g *grant) stopReason(now time.Duration) string {
@@ -38,7 +32,17 @@ func (g *grant) stopReason(now time.Duration) string {
 	return ""
 }
 
-// stopCause is the result of context.Cause when the client has ended the context of the work.
+func (g *grant) runStopReason(now time.Duration, run *jobRun) string {
+	switch {
+	case run.interruption != "" || now < g.end:
+		return run.interruption
+	case g.endReason != "":
+		return g.endReason
+	}
+	return "LEASE_ENDED"
+}
+
+// stopCause is the result of context.Cause when the client has ended a context.
 type stopCause string
 
 func (c stopCause) Error() string { return "the work must stop: " + string(c) }
@@ -46,17 +50,11 @@ func (c stopCause) Error() string { return "the work must stop: " + string(c) }
 // Unwrap keeps errors.Is(err, context.Canceled) true for libraries that return the cause, as net/http does.
 func (c stopCause) Unwrap() error { return context.Canceled }
 
-func (g *grant) stopCause(now time.Duration) stopCause {
-	if reason := g.stopReason(now); reason != "" {
-		return stopCause(reason)
-	}
-	return "RELEASED" // The work has returned, and jobs still run.
-}
-
-// askToStop keeps the first reason.
+// askToStop keeps the first reason. Only a STEP_DOWN can be taken back.
 func (g *grant) askToStop(now time.Duration, reason string) {
 	if g.reason = g.stopReason(now); g.reason == "" {
 		g.reason = reason
 	}
 	g.stop = true
+	g.isEnding = g.isEnding || reason != "STEP_DOWN"
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os/exec"
 	"time"
 )
 
@@ -30,8 +31,8 @@ func typeOf(failure error) string {
 	return name
 }
 
-// perform runs the work of one grant, and returns when it and all jobs have ended.
-func (r *run) perform(work Work, lease *leaseContext) error {
+// perform runs the work once.
+func perform(work Work, lease *leaseContext) error {
 	result := make(chan error, 1)
 	go func() { // A goroutine of its own, which runtime.Goexit may end, and in which a panic can wait.
 		err := errors.New("the work has ended its goroutine") // as t.FailNow does
@@ -51,9 +52,23 @@ func (r *run) perform(work Work, lease *leaseContext) error {
 		}()
 		err = work(lease, lease.grant.epoch)
 	}()
-	err := <-result
-	r.awaitJobs(lease)
-	return err
+	return <-result
+}
+
+// performJob runs a job once. After a panic it never returns, so the run stays open until the process has ended.
+func performJob(job Job, lease *leaseContext, due time.Time) error {
+	result := make(chan error, 1)
+	go func() {
+		err := errors.New("the job has ended its goroutine")
+		defer func() {
+			if value := recover(); value != nil {
+				panic(value)
+			}
+			result <- err
+		}()
+		err = job(lease, due)
+	}()
+	return <-result
 }
 
 // continuePanic lets a panic of the work end the process, and then never returns. So the application can't exit before
@@ -68,6 +83,8 @@ func continuePanic(result error) {
 // isOnlyCancellation tells whether an error merely repeats that the work was asked to stop. It may have been joined with
 // the error of a last checkpoint.
 func isOnlyCancellation(ctx context.Context, err error) bool {
-	repeats := errors.Is(err, context.Canceled) || errors.Is(err, ctx.Err())
+	var exit *exec.ExitError
+	wasKilled := errors.As(err, &exit) && exit.ExitCode() == -1 // as by exec.CommandContext
+	repeats := errors.Is(err, context.Canceled) || errors.Is(err, ctx.Err()) || wasKilled
 	return repeats && !errors.As(err, new(*CheckpointError))
 }
