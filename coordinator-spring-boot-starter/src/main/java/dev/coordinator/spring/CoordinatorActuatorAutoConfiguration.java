@@ -8,13 +8,17 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -22,6 +26,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /** Shows the membership in the health, info and metrics of Spring Boot's actuator, where these are present. */
 @AutoConfiguration(after = CoordinatorAutoConfiguration.class)
@@ -33,11 +38,33 @@ public class CoordinatorActuatorAutoConfiguration {
 
         @Bean
         @ConditionalOnEnabledHealthIndicator("coordinator")
-        HealthIndicator coordinatorHealthIndicator(ApplicationMembership application) {
-            return () -> Health.status(
-                            application.joined().map(MembershipHealth::statusOf).orElse(Status.UNKNOWN))
+        HealthIndicator coordinatorHealthIndicator(ApplicationMembership application, Environment environment) {
+            Status beforeContact =
+                    environment.getProperty("management.health.coordinator.require-contact", Boolean.class, false)
+                            ? Status.OUT_OF_SERVICE
+                            : Status.UNKNOWN;
+            return () -> Health.status(application
+                            .joined()
+                            .filter(membership -> membership.status().role() != MemberRole.UNKNOWN)
+                            .map(MembershipHealth::statusOf)
+                            .orElse(beforeContact))
                     .withDetails(details(application))
                     .build();
+        }
+
+        @Bean
+        @Lazy(false)
+        HealthWatch coordinatorHealthWatch(
+                ObjectProvider<HealthEndpoint> endpoint, JobPools pools, BeanFactory factory) {
+            HealthWatch watch = new HealthWatch(
+                    () -> pools.isRunning() && !pools.application().isLocal()
+                            ? Optional.ofNullable(endpoint.getIfAvailable()).flatMap(HealthWatch::problemOf)
+                            : Optional.empty(),
+                    Thread::startVirtualThread,
+                    problem -> pools.all().forEach(pool -> pool.failingJobs().setHealthProblem(problem)),
+                    CoordinatorAutoConfiguration.timeOf(factory));
+            watch.start();
+            return watch;
         }
 
         /**

@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Scheduled methods of one pool that keep failing in the present term. The cluster learns of them, and moves the lease if
@@ -24,6 +26,7 @@ final class FailingJobs {
     private final Time time;
     private final Map<String, Failures> failures = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> pendingTicks = new HashMap<>();
+    private Optional<String> healthProblem = Optional.empty();
     private List<FailingJob> reported = List.of();
 
     /** Failed runs in a row. The message of the error stays on the host, because it may have a password. */
@@ -65,6 +68,12 @@ final class FailingJobs {
         }
     }
 
+    /** Unlike the failures of jobs, it outlasts a term. */
+    synchronized void setHealthProblem(Optional<String> problem) {
+        healthProblem = problem;
+        report();
+    }
+
     /** Forgets the failures of the other terms. */
     synchronized void keepOnly(Predicate<Epoch> isPresent) {
         failures.values().removeIf(each -> !isPresent.test(each.epoch()));
@@ -72,10 +81,12 @@ final class FailingJobs {
     }
 
     private synchronized void report() {
-        List<FailingJob> parts = failures.entrySet().stream()
+        Stream<FailingJob> jobs = failures.entrySet().stream()
                 .filter(job -> job.getValue().runs() == MIN_RUNS
                         && job.getValue().span().compareTo(MIN_TIME) >= 0)
-                .map(job -> new FailingJob(job.getKey(), job.getValue().errorType()))
+                .map(job -> new FailingJob(job.getKey(), job.getValue().errorType()));
+        List<FailingJob> parts = Stream.concat(
+                        healthProblem.map(problem -> new FailingJob("health", problem)).stream(), jobs)
                 .toList();
         if (!parts.equals(reported)) {
             reported = parts;

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -67,15 +69,20 @@ final class ActuatorTest {
         });
     }
 
-    /** Otherwise a failure of the cluster would take the application out of service. */
-    @Test
-    void instanceThatCannotReachTheClusterIsNotDown() throws IOException {
+    /** By default, a failure of the cluster takes no application out of service, not even one that restarts. */
+    @ParameterizedTest
+    @CsvSource({
+        "management.health.coordinator.enabled, UNKNOWN",
+        "management.health.coordinator.require-contact, OUT_OF_SERVICE"
+    })
+    void instanceThatHasNeverReachedTheClusterIsNotUp(String setting, String status) throws IOException {
         try (Socket closed = new Socket()) {
             // Bound without listening, so that no server of another process gets the port.
             closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             AtomicBoolean started = new AtomicBoolean(); // The start waits for the role.
             new Thread(() -> ManualApplications.advanceUntil(time, started::get)).start();
             application
+                    .withPropertyValues(setting + "=true")
                     .withBean(
                             Coordinator.class,
                             () -> ClientTime.set(
@@ -86,8 +93,10 @@ final class ActuatorTest {
                     .run(context -> {
                         started.set(true);
                         HealthIndicator indicator = context.getBean(HealthIndicator.class);
-                        await().until(() ->
-                                requireNonNull(indicator.health()).getStatus().equals(Status.UNKNOWN));
+                        await().until(() -> requireNonNull(indicator.health())
+                                .getStatus()
+                                .getCode()
+                                .equals(status));
                         await().until(() ->
                                 requireNonNull(indicator.health()).getDetails().containsKey("failure"));
                         assertThat(context.getBean(MeterRegistry.class)
