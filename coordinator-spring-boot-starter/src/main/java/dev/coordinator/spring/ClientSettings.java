@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 
 /** Applies the settings of an application to the client, with defaults from Spring Boot. */
@@ -26,9 +27,26 @@ final class ClientSettings {
     /** Time to confirm the release, in addition to the time that methods may need to end. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
+    /** An id has at most 128 characters, with the port and the random part. */
+    private static final int MAX_HOST_IN_ID = 128 - ":65535--xxxxxx".length();
+
     private ClientSettings() {}
 
+    /** A training run for a class archive ends before the application joins, and may lack its files. It gets a closed client. */
     static Coordinator connect(CoordinatorProperties properties, Time time) {
+        try {
+            return connectToCluster(properties, time);
+        } catch (SettingException e) {
+            if (!"onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"))) {
+                throw e;
+            }
+            try (Coordinator closed = ClientTime.standaloneBuilder(time).connect()) {
+                return closed;
+            }
+        }
+    }
+
+    private static Coordinator connectToCluster(CoordinatorProperties properties, Time time) {
         Optional<ConnectionFile> file = text(properties.connectionFile())
                 .map(value -> check("coordinator.connection-file", () -> ConnectionFile.of(value)));
         CoordinatorBuilder builder = builder(properties, file);
@@ -122,12 +140,15 @@ final class ClientSettings {
         return check("coordinator.state-dir", () -> withLabels.stateDirectory(Path.of(properties.stateDir())));
     }
 
-    /** Replicas can have the same host name, port and process id. Only a state directory needs an id that stays. */
+    /**
+     * Replicas can have the same host name and port, so the id has a random part. A cordon holds for what precedes the
+     * two hyphens. Only a state directory needs an id that stays.
+     */
     private static String defaultId(Optional<String> port, boolean mustStay) {
-        String place = host()
-                + port.map(number -> ":" + number)
-                        .orElseGet(() -> "-" + ProcessHandle.current().pid());
-        return mustStay ? place : place + "-" + UUID.randomUUID().toString().substring(0, 6);
+        String host = host().replaceAll("[^A-Za-z0-9._-]", "-");
+        String place = host.substring(0, Math.min(host.length(), MAX_HOST_IN_ID))
+                + port.map(number -> ":" + number).orElse("");
+        return mustStay ? place : place + "--" + UUID.randomUUID().toString().substring(0, 6);
     }
 
     /** Returns the text of a setting; empty if it isn't set. */

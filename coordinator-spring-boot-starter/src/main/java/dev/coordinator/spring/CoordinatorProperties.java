@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether to join the pool. If false, this instance always acts as primary: for local development only.
  * @param endpoints Nodes of the cluster, such as n1:7400,n2:7400,n3:7400. Required without a connection file.
  * @param pool Pool whose instances share one primary. Default: spring.application.name.
- * @param instanceId Id of this instance. Default: host, port of the web server or process id, and a random part, which
+ * @param instanceId Id of this instance. Default: host, port of the web server, and a random part, which
  *     a state directory leaves out.
  * @param address Where other programs reach this instance. Default: host and port of the web server.
  * @param priority Instances with a higher priority are preferred as primary, -1000000 to 1000000.
