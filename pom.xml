@@ -177,6 +177,7 @@
     <archunit.version>1.5.1</archunit.version>
     <h2.version>2.6.260</h2.version>
     <shedlock.version>7.12.0</shedlock.version>
+    <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
     <jazzer.version>0.30.0</jazzer.version>
     <pitest.version>1.31.0</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>

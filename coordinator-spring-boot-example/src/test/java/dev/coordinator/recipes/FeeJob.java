@@ -1,6 +1,5 @@
 package dev.coordinator.recipes;
 
-import dev.coordinator.client.Epoch;
 import dev.coordinator.spring.PrimaryOnly;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -11,19 +10,16 @@ import org.springframework.transaction.annotation.Transactional;
 @Component
 class FeeJob {
 
-    private final Fence fence;
     private final JdbcClient jdbc;
 
-    FeeJob(Fence fence, JdbcClient jdbc) {
-        this.fence = fence;
+    FeeJob(JdbcClient jdbc) {
         this.jdbc = jdbc;
     }
 
     @Scheduled(fixedDelay = 60_000)
-    @PrimaryOnly
+    @PrimaryOnly(fenced = true)
     @Transactional
-    public void chargeFee(Epoch epoch) {
-        fence.pass(epoch); // before anything is read
+    public void chargeFee() {
         long cents = jdbc.sql("SELECT cents FROM account").query(Long.class).single();
         jdbc.sql("UPDATE account SET cents = ?").param(cents + 100).update();
     }

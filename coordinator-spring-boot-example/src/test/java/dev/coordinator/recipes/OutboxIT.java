@@ -137,9 +137,9 @@ final class OutboxIT {
     void formerPrimarySendsNothing() throws Exception {
         ConfigurableApplicationContext first = start("first");
         add("a");
-        postgres.sql("UPDATE fence SET epoch = 99");
+        postgres.sql("UPDATE fence SET epoch = " + Long.MAX_VALUE);
 
-        assertThatThrownBy(() -> relay(first)).hasMessageContaining("the fence rejects");
+        assertThatThrownBy(() -> relay(first)).hasStackTraceContaining("the fence rejects");
 
         assertThat(sent).isEmpty();
     }
@@ -165,7 +165,6 @@ final class OutboxIT {
                 id,
                 new DriverManagerDataSource(postgres.url()),
                 context -> context.registerBean(OutboxRelay.Broker.class, () -> broker),
-                Fence.class,
                 OutboxRelay.class);
     }
 }

@@ -15,13 +15,11 @@ import org.springframework.transaction.annotation.Transactional;
 @Component
 class OutboxRelay {
 
-    private final Fence fence;
     private final JdbcClient jdbc;
     private final Membership membership;
     private final Broker broker;
 
-    OutboxRelay(Fence fence, JdbcClient jdbc, Membership membership, Broker broker) {
-        this.fence = fence;
+    OutboxRelay(JdbcClient jdbc, Membership membership, Broker broker) {
         this.jdbc = jdbc;
         this.membership = membership;
         this.broker = broker;
@@ -30,10 +28,9 @@ class OutboxRelay {
     record Message(long id, String payload) {}
 
     @Scheduled(fixedDelay = 200)
-    @PrimaryOnly
+    @PrimaryOnly(fenced = true)
     @Transactional
     public void relay(Epoch epoch) {
-        fence.pass(epoch); // waits for a batch of the last primary
         Checkpoints position = membership.checkpoints(epoch);
         String from = position.get("from").orElse("1:1:");
         String to = position.get("to").orElseGet(this::snapshot);

@@ -18,7 +18,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -37,11 +36,12 @@ import org.springframework.util.function.SingletonSupplier;
 @EnableConfigurationProperties(CoordinatorProperties.class)
 public class CoordinatorAutoConfiguration {
 
+    /** Null if the starter is disabled. With AOT, a condition would be decided in the build. */
     @Bean
     @ConditionalOnMissingBean
-    @ConditionalOnProperty(name = "coordinator.enabled", havingValue = "true", matchIfMissing = true)
+    @Nullable
     Coordinator coordinator(CoordinatorProperties properties, BeanFactory factory) {
-        return ClientSettings.connect(properties, timeOf(factory));
+        return properties.enabled() ? ClientSettings.connect(properties, timeOf(factory)) : null;
     }
 
     @Bean
@@ -95,8 +95,9 @@ public class CoordinatorAutoConfiguration {
     }
 
     @Bean
-    MethodGuard coordinatorGuard(JobPools pools, CallOrigins origins, Environment environment, BeanFactory factory) {
-        return new MethodGuard(pools, origins, environment, timeOf(factory));
+    MethodGuard coordinatorGuard(
+            JobPools pools, CallOrigins origins, DatabaseFence fence, Environment environment, BeanFactory factory) {
+        return new MethodGuard(pools, origins, fence, environment, timeOf(factory));
     }
 
     @Bean(destroyMethod = "")
@@ -112,6 +113,11 @@ public class CoordinatorAutoConfiguration {
     @Bean
     static EpochScheduling coordinatorEpochScheduling() {
         return new EpochScheduling();
+    }
+
+    @Bean
+    static DatabaseFence coordinatorDatabaseFence(ConfigurableListableBeanFactory beans) {
+        return new DatabaseFence(beans);
     }
 
     @Bean

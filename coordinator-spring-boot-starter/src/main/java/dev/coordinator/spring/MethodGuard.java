@@ -34,6 +34,7 @@ final class MethodGuard {
 
     private final JobPools pools;
     private final CallOrigins origins;
+    private final DatabaseFence fence;
     private final Environment environment;
     private final Time time;
     private final Map<MethodClassKey, MethodSettings> settings = new ConcurrentHashMap<>();
@@ -42,9 +43,10 @@ final class MethodGuard {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable ApplicationMembership> innermost = new ThreadLocal<>();
 
-    MethodGuard(JobPools pools, CallOrigins origins, Environment environment, Time time) {
+    MethodGuard(JobPools pools, CallOrigins origins, DatabaseFence fence, Environment environment, Time time) {
         this.pools = pools;
         this.origins = origins;
+        this.fence = fence;
         this.environment = environment;
         this.time = time;
     }
@@ -207,7 +209,7 @@ final class MethodGuard {
             innermost.set(pool);
             limit = method.maxDuration().map(duration -> DurationLimit.start(method.name(), duration, pool, time));
             passEpoch(run.epoch(), call);
-            Object result = call.proceed();
+            Object result = method.isFenced() ? fence.call(pool.name(), run.epoch(), call) : call.proceed();
             if (!isPartOfRun && result instanceof Future<?> future) {
                 awaitAsync(future);
             }

@@ -44,7 +44,8 @@ record MethodSettings(
         String jobName,
         Recording recording,
         Duration catchUp,
-        boolean repeatsInterrupted) {
+        boolean repeatsInterrupted,
+        boolean isFenced) {
 
     /** How the cluster records the runs. */
     enum Recording {
@@ -100,7 +101,8 @@ record MethodSettings(
                 job.orElseGet(() -> defaultJobName(method, type)),
                 recording,
                 catchUp.orElse(job.isPresent() ? JobDefinition.DEFAULT_CATCH_UP : UNNAMED_CATCH_UP),
-                annotation.repeatInterrupted());
+                annotation.repeatInterrupted(),
+                annotation.fenced());
     }
 
     private static String defaultJobName(Method method, Class<?> type) {

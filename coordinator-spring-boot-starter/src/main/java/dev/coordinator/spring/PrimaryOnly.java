@@ -69,4 +69,14 @@ public @interface PrimaryOnly {
 
     /** Whether an interrupted run of the {@link #job} starts again, at most twice. Default: it is only reported. */
     boolean repeatInterrupted() default false;
+
+    /**
+     * Whether the database rejects the transactions of this call once a later primary has used it. Needs PostgreSQL or
+     * MariaDB, with {@code CREATE TABLE fence (pool VARCHAR(253) PRIMARY KEY, epoch BIGINT NOT NULL)}.
+     *
+     * <p>Work on other threads isn't fenced. The fence covers each connection that the call gets from a {@code
+     * DataSource} bean on its own thread, also through JPA. A statement outside of a transaction is fenced as one of its
+     * own. The call throws {@link IllegalStateException} if a caller without this fence has a transaction open.
+     */
+    boolean fenced() default false;
 }

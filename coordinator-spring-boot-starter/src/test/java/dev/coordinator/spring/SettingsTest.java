@@ -2,7 +2,9 @@ package dev.coordinator.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.testing.FreePorts;
@@ -22,8 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.SpringProperties;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -42,7 +47,8 @@ final class SettingsTest {
             Member member = context.getBean(Membership.class).member();
             assertThat(member.pool()).isEqualTo("billing");
             assertThat(member.instanceId())
-                    .contains("-" + ProcessHandle.current().pid() + "-");
+                    .matches("[\\w.-]+--[0-9a-f]{6}")
+                    .doesNotContain("-" + ProcessHandle.current().pid() + "-");
         });
     }
 
@@ -52,7 +58,7 @@ final class SettingsTest {
         for (int replica = 0; replica < 2; replica++) {
             local.withPropertyValues("local.server.port=8081").run(context -> {
                 Member member = context.getBean(Membership.class).member();
-                assertThat(member.instanceId()).contains(":8081-").startsWith(member.address());
+                assertThat(member.instanceId()).matches(".+:8081--[0-9a-f]{6}").startsWith(member.address() + "--");
                 ids.add(member.instanceId());
             });
         }
@@ -113,6 +119,33 @@ final class SettingsTest {
             assertThat(analysis.getDescription()).contains(problem);
             assertThat(analysis.getAction()).isNotBlank();
         });
+    }
+
+    /** With AOT, the build decides which beans exist. */
+    @Test
+    void beansDoNotDependOnWhetherTheStarterIsEnabled() {
+        local.run(context -> {
+            assertThat(context.containsBeanDefinition("coordinator")).isTrue();
+            assertThat(context.getBeanProvider(Coordinator.class).getIfAvailable())
+                    .isNull();
+        });
+    }
+
+    /** Spring would halt this process after the refresh, so the test only creates the client. */
+    @Test
+    void trainingRunNeedsNoConnectionFileAndCannotJoin() {
+        CoordinatorProperties properties = new Binder(
+                        new MapConfigurationPropertySource(Map.of("coordinator.connection-file", "none")))
+                .bindOrCreate("coordinator", CoordinatorProperties.class);
+        local.run(
+                context -> { // Spring has read the property by now.
+                    SpringProperties.setProperty("spring.context.exit", "onRefresh");
+                    try (Coordinator client = ClientSettings.connect(properties, new ManualTime())) {
+                        assertThatIllegalStateException().isThrownBy(() -> client.join(Member.of("billing", "a")));
+                    } finally {
+                        SpringProperties.setProperty("spring.context.exit", null);
+                    }
+                });
     }
 
     @Test
