@@ -6,7 +6,6 @@
 Uses the package in clients/python. Guide: docs/guide/python.md
 """
 import logging
-import signal
 import sys
 from pathlib import Path
 
@@ -20,11 +19,6 @@ pool, instance = sys.argv[1:]
 logging.basicConfig(level=logging.INFO, format="%(message)s")
 
 
-def stop(*_):
-    signal.signal(signal.SIGTERM, lambda *_: None)  # a second signal must not cut the cleanup short
-    sys.exit()  # leaves the `with` block
-
-
 def work(lease):
     print("primary epoch=%d" % lease.epoch, flush=True)
     try:
@@ -34,7 +28,6 @@ def work(lease):
         print("standby", flush=True)
 
 
-signal.signal(signal.SIGTERM, stop)
 with Member(pool, instance) as member:
     for lease in member:  # waits until this instance is primary
         work(lease)

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Consumer of a queue whose messages must be processed in order, once each. Start it on several hosts."""
-import signal
 import sqlite3
 import sys
 
@@ -9,7 +8,6 @@ from fence import fenced
 
 file, instance = sys.argv[1:]
 database = sqlite3.connect(file, isolation_level=None)
-signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # leaves the `with` block
 
 with Member("orders", instance) as member:
     for lease in member:

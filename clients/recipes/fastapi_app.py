@@ -1,4 +1,4 @@
-"""FastAPI application whose primary runs a job and takes the orders. Standbys redirect to it.
+"""FastAPI application whose primary takes and ships the orders, and runs a job. Standbys redirect to it.
 
     ADDRESS=10.0.0.7:8000 uvicorn fastapi_app:app --host 10.0.0.7 --port 8000
 
@@ -8,9 +8,10 @@ import asyncio
 import logging
 import os
 from contextlib import asynccontextmanager, suppress
+from datetime import datetime
 from typing import AsyncIterator
 
-from coordinator import Member
+from coordinator import Lease, Member
 from fastapi import FastAPI
 from fastapi.responses import JSONResponse, RedirectResponse, Response
 
@@ -24,6 +25,11 @@ async def ship_orders(epoch: int) -> None:
         logging.getLogger("shop").info("shipping orders in epoch %d", epoch)
         member.progress()
         await asyncio.sleep(10)
+
+
+@member.schedule("expire-carts", 3600)
+async def expire_carts(due: datetime, lease: Lease) -> None:
+    logging.getLogger("shop").info("expiring carts for %s in epoch %d", due, lease.epoch)
 
 
 @asynccontextmanager

@@ -1,4 +1,4 @@
-"""Flask application with a background job, which runs in one worker of all hosts.
+"""Flask application with background work and a job, which run in one worker of all hosts.
 
     gunicorn --workers 2 flask_app:app
     INSTANCE=web-1 gunicorn --workers 1 --threads 8 flask_app:app
@@ -7,8 +7,8 @@ Don't use --preload: the member would belong to gunicorn's master, and the worke
 """
 import logging
 import os
-import socket
 from dataclasses import asdict
+from datetime import datetime
 from typing import Any, Dict
 
 from coordinator import Lease, Member
@@ -25,8 +25,15 @@ def send_reminders(lease: Lease) -> None:
         lease.wait(10)
 
 
-instance = os.environ.get("INSTANCE") or f"{socket.gethostname()}-{os.getpid()}"  # each worker is an instance
-member = Member("reminders", instance, progress_deadline=60).start(send_reminders)
+member = Member("reminders", os.environ.get("INSTANCE"), progress_deadline=60)  # each worker is an instance
+
+
+@member.schedule("clean-sessions", 3600)
+def clean_sessions(due: datetime, lease: Lease) -> None:
+    app.logger.info("cleaning sessions for %s in epoch %d", due, lease.epoch)
+
+
+member.start(send_reminders)
 
 
 @app.get("/status")

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Updates the schema of a database before the application starts. All instances may start at the same time."""
-import signal
 import sqlite3
 import sys
 
@@ -15,7 +14,6 @@ MIGRATIONS = [
 
 file, instance = sys.argv[1:]
 database = sqlite3.connect(file, isolation_level=None)
-signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # leaves the `with` block
 
 with Member("schema", instance) as member:
     for lease in member:  # one instance after the other; all but the first find nothing to do

@@ -1,6 +1,5 @@
 CREATE TABLE fence (pool TEXT PRIMARY KEY, epoch INTEGER NOT NULL);
-INSERT INTO fence VALUES ('nightly', 0), ('schema', 0), ('orders', 0);
+INSERT INTO fence VALUES ('schema', 0), ('orders', 0);
 
 CREATE TABLE orders (id INTEGER PRIMARY KEY, amount INTEGER NOT NULL);
 CREATE TABLE ledger (id INTEGER PRIMARY KEY, amount INTEGER NOT NULL, epoch INTEGER NOT NULL);
-CREATE TABLE reports (day TEXT PRIMARY KEY, total INTEGER NOT NULL, host TEXT NOT NULL);

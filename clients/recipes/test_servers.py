@@ -1,4 +1,4 @@
-"""The recipes for gunicorn, FastAPI, pm2 and Go in these programs, with a real node. RecipesIT runs them.
+"""The recipes for gunicorn, FastAPI, APScheduler, pm2 and Go in these programs, with a real node. RecipesIT runs them.
 
     COORDINATOR_URLS=http://localhost:7402 python3 test_servers.py ServersTest.test_gunicorn
 
@@ -69,6 +69,7 @@ class ServersTest(unittest.TestCase):
         self.until(lambda: (json.loads(call("GET", f"http://{address}/status")[2])["primary"] or {}).get("epoch"))
         self.until(lambda: f"sending reminders in epoch {first}\n" in self.log.read_text())
         self.until(lambda: self.log.read_text().count("checking in at") >= 2)
+        self.until(lambda: "cleaning sessions" in self.log.read_text())
 
         server.send_signal(signal.SIGHUP)  # replaces the workers
         self.until(lambda: epoch_of("reminders") > first)
@@ -80,6 +81,7 @@ class ServersTest(unittest.TestCase):
         self.assertEqual(server.wait(PATIENCE), 0)
         self.assertEqual(epoch_of("reminders"), 0, self.log.read_text())
         self.assertIn(f"the work of epoch {first} has stopped", self.log.read_text())
+        self.assertEqual(self.log.read_text().count("cleaning sessions"), 1)
 
     def test_gunicorn_with_a_stable_id(self) -> None:
         server = self.start("gunicorn", "--threads", "2", "--bind", free_address(), "flask_app:app", INSTANCE="web-1")
@@ -100,6 +102,23 @@ class ServersTest(unittest.TestCase):
         primary.terminate()
         self.until(lambda: call("POST", f"http://{second}/orders")[0] == 200)
         self.until(lambda: f"shipping orders in epoch {epoch_of('shop')}\n" in self.log.read_text())
+        self.until(lambda: "expiring carts" in self.log.read_text())
+
+    def test_apscheduler(self) -> None:
+        store = f"sqlite:///{self.folder}/jobs.db"
+        program = [os.environ.get("APSCHEDULER_PYTHON", "python3"), "apscheduler_work.py", store, "1"]
+        primary = self.start(*program)
+        self.until(lambda: f"report by process {primary.pid}\n" in self.log.read_text())
+        standby = self.start(*program)
+        self.until(lambda: "STANDBY" in self.log.read_text())
+        reports = self.log.read_text().count("report by")
+        self.until(lambda: self.log.read_text().count("report by") >= reports + 2)
+        self.assertNotIn(f"report by process {standby.pid}\n", self.log.read_text())
+
+        primary.terminate()
+        self.assertEqual(primary.wait(PATIENCE), -signal.SIGTERM)
+        self.until(lambda: f"report by process {standby.pid}\n" in self.log.read_text())
+        self.assertEqual(self.log.read_text().count("Added job"), 1, "the next primary has replaced the stored job")
 
     def test_go(self) -> None:
         program, first, second = str(self.folder / "forward"), free_address(), free_address()

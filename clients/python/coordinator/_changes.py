@@ -6,6 +6,8 @@ import time
 from contextlib import suppress
 from typing import Callable, List
 
+CHECK = 1.0  # seconds; no wait is longer, because timers stop while the machine is suspended
+
 
 class Changes:
     """Counter of changes, for which threads can wait. Read `count`, check the state, then wait.

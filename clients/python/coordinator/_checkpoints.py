@@ -89,6 +89,11 @@ class CheckpointQueue:
     def __len__(self) -> int:
         return len(self._writes)
 
+    @property
+    def is_under_way(self) -> bool:
+        """Whether the next check-in must repeat a write."""
+        return bool(self._writes) and self._writes[0].attempts > 0
+
     def add(self, write: Write) -> None:
         if len(self._writes) < MAX_WAITING:
             self._writes.append(write)

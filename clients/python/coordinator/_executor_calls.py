@@ -7,26 +7,16 @@ import concurrent.futures
 import contextlib
 import functools
 import importlib
-import threading
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextvars import ContextVar
 from typing import Any, Awaitable, Callable, Optional, Tuple
+
+from ._activity import ACTIVITIES, current_activities
 
 Watcher = Callable[["Future[Any]"], None]  # receives a future that is done when the function has ended, or will never begin
 
-# Those of the work and the jobs that the current task is part of.
-WATCHERS: "ContextVar[Tuple[Watcher, ...]]" = ContextVar("coordinator_watchers", default=())
-
-_THREAD = threading.local()  # no ContextVar, because asyncio.to_thread runs its function in another context
-
-
-def running_call() -> "Optional[Future[None]]":
-    """Returns what the watchers have received for the function that this thread runs."""
-    return getattr(_THREAD, "end", None)
-
 
 def watch_executor_calls(loop: Any) -> None:
-    """Safe to repeat. Calls from tasks without watchers stay as they are."""
+    """Safe to repeat. Calls from outside of an activity stay as they are."""
     if not isinstance(loop.run_in_executor, _RunInExecutor):
         loop.run_in_executor = _RunInExecutor(loop.run_in_executor)
     _watch_anyio()
@@ -43,7 +33,7 @@ def _watch_anyio() -> None:
 def _watched_run_sync(original: Callable[..., Awaitable[Any]]) -> Callable[..., Awaitable[Any]]:
     @functools.wraps(original)
     async def run_sync(func: Callable[..., Any], *args: Any, **options: Any) -> Any:
-        if not WATCHERS.get():
+        if not current_activities():
             return await original(func, *args, **options)
         run, end = _reported(func, args)
         try:
@@ -59,7 +49,7 @@ class _RunInExecutor:
         self._original = original
 
     def __call__(self, executor: Optional[Any], func: Callable[..., Any], *args: Any) -> "asyncio.Future[Any]":
-        if not WATCHERS.get():
+        if not current_activities():
             return self._original(executor, func, *args)
         if not _has_threads(executor):
             return self._original(_WatchedExecutor(executor, _report), func, *args)
@@ -79,17 +69,18 @@ class _RunInExecutor:
 
 
 def _reported(func: Callable[..., Any], args: Tuple[Any, ...]) -> Tuple[Callable[[], Any], "Future[None]"]:
-    """Returns what the thread must run, and its end, which the watchers have received. Cancel that if it never begins."""
+    """Returns what the thread must run, and its end, for which the lease is held. Cancel that if it never begins."""
     end: "Future[None]" = Future()
+    activities = current_activities()
 
     def run() -> Any:
         if not end.set_running_or_notify_cancel():
             return None
-        _THREAD.end = end
+        outside = ACTIVITIES.set(activities)
         try:
             return func(*args)
         finally:
-            _THREAD.end = None
+            ACTIVITIES.reset(outside)
             end.set_result(None)
 
     _report(end)
@@ -115,5 +106,5 @@ class _WatchedExecutor:
 
 
 def _report(end: "Future[Any]") -> None:
-    for watcher in WATCHERS.get():
-        watcher(end)
+    for activity in current_activities():
+        activity.hold_for(end)

@@ -1,26 +1,29 @@
 """One grant of the lease, and why its work must stop. Times are in seconds of the lease clock."""
 import math
-from typing import Literal, Optional, Set
+from typing import Optional, Set
 
 from ._checkpoints import CheckpointQueue, Checkpoints
-
-StopReason = Literal[
-    "STEP_DOWN", "LEASE_ENDED", "EPOCH_ENDED", "NO_PROGRESS", "UNELECTABLE", "CLOSED", "SUPERSEDED", "RELEASED", "FORKED"
-]
+from ._job_term import JobTerm
+from ._stop_reason import StopReason
 
 
 class Grant:
     """One grant of the lease. Once it has ended it never returns."""
 
-    def __init__(self, epoch: int, begin: float, end: float, progress_deadline: float) -> None:
+    def __init__(self, epoch: int, begin: float, end: float, progress_deadline: float, jobs: JobTerm) -> None:
         self.epoch = epoch
         self.begin, self.end = begin, end
+        self.valid = end - begin  # the longest time for which a response has granted it
+        self.jobs = jobs
         self.returned = False  # the work has ended, or will never begin
-        self.calls: Set[object] = set()  # of functions with `primary_only` that are running
-        self.stops_with_calls = False  # the work has followed a request to stop before the calls have
-        self.stop_began = math.inf  # when the member first saw that the work must stop
-        self.is_stop_reported = False  # as one that lasts long
-        self.stopped = False  # the work and all calls have ended
+        self.has_failed = False  # that work
+        self.holds: Set[object] = set()  # the activities for which the lease is held
+        self.earlier_holds: Set[object] = set()  # those of the grant that this one has replaced
+        self.resumptions = 0  # how often a request to stop was taken back
+        self.restarts = False  # the work still follows such a request, and then starts again
+        self.settles_by = math.inf  # until when the release waits for a node to record the runs
+        self.unsafe_until = -math.inf  # no release before that, because a statement may still run on a server
+        self.stopped = False  # the work, the runs and all that they have started have ended
         self.stalls = begin + progress_deadline  # unless the work reports progress
         self.signed_token: Optional[str] = None
         self.checkpoints = Checkpoints()
@@ -43,16 +46,15 @@ class Grant:
         """The first reason stays."""
         self._reason = self.stop_reason(now) or reason
 
-    def refusal_of_inner_call(self, now: float, restarts: bool) -> Optional[str]:
-        """Why a job must not call another one; None if it may.
-
-        `restarts` says whether the call would begin the next round of a job whose outermost call has returned.
-        """
-        if self.stopped or now >= self.end:
-            return f"the lease of epoch {self.epoch} has ended"
-        if self.must_stop(now) and restarts:
-            return "the work must stop, and the job starts itself again"
-        return None
+    def resume(self, now: float) -> bool:
+        """Takes back the stop for a move. Returns whether there was one. Work that has received it must start again."""
+        if self._reason not in ("STEP_DOWN", "UNELECTABLE") or self.has_failed or self.stopped or now >= self.end:
+            return False
+        self.resumptions += 1  # first, because other threads read it without a lock
+        self.restarts, self.returned = not self.returned, False
+        self.stalls, self.settles_by = now + self._progress_deadline, math.inf
+        self._reason = None
+        return True
 
     def stop_reason(self, now: float) -> Optional[StopReason]:
         if self._reason or now < min(self.end, self.stalls):
@@ -61,6 +63,15 @@ class Grant:
 
     def must_stop(self, now: float) -> bool:
         return self.stop_reason(now) is not None
+
+    def may_start_runs(self, now: float) -> bool:
+        return not self.must_stop(now) and not self.earlier_holds
+
+    def time_to_question(self, now: float) -> float:
+        """Returns 0 or less if a node must be asked about the jobs."""
+        if self.stopped or now >= self.end:
+            return math.inf
+        return self.jobs.time_to_question(now, self.may_start_runs(now))
 
     def progress(self, now: float) -> None:
         if now < self.stalls:

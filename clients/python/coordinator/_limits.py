@@ -4,6 +4,7 @@ import re
 from typing import Any, Dict, Mapping, Optional
 
 MAX_TEXT = 256
+MAX_INSTANCE = 128
 
 _NAME = re.compile(r"(?!/)[A-Za-z0-9._:/-]+(?<!/)")
 _LABEL = re.compile(r"[A-Za-z0-9._/-]{1,63}")
@@ -12,11 +13,11 @@ _RESOURCE = re.compile(r"[A-Za-z0-9._~:/?#@!$&'()*+,;=%\[\]-]{1,256}")
 
 def check_name(field: str, name: str, limit: int) -> None:
     rule = f"1 to {limit} of [A-Za-z0-9._:/-] without a slash at either end"
-    _check(len(name) <= limit and _NAME.fullmatch(name), field, rule, name)
+    check(len(name) <= limit and _NAME.fullmatch(name), field, rule, name)
 
 
 def check_resource(resource: str) -> None:
-    _check(_RESOURCE.fullmatch(resource), "signed_tokens_for", "1 to 256 characters that are allowed in a URI", resource)
+    check(_RESOURCE.fullmatch(resource), "signed_tokens_for", "1 to 256 characters that are allowed in a URI", resource)
 
 
 def checked_attributes(
@@ -30,11 +31,11 @@ def checked_attributes(
     if priority is not None:
         number = re.fullmatch(r"(-?[0-9]{1,7})(\.0)?", str(priority or 0))  # may be the text of a variable
         fields["priority"] = int(number.group(1)) if number else 0
-        _check(number and abs(fields["priority"]) <= 10**6, "priority", "from -1000000 to 1000000", priority)
+        check(number and abs(fields["priority"]) <= 10**6, "priority", "from -1000000 to 1000000", priority)
     if labels is not None:
-        _check(len(labels) <= 16, "the number of labels", "at most 16", len(labels))
+        check(len(labels) <= 16, "the number of labels", "at most 16", len(labels))
         for key, value in labels.items():
-            _check(_LABEL.fullmatch(key), "the key of a label", "1 to 63 of [A-Za-z0-9._/-]", key)
+            check(_LABEL.fullmatch(key), "the key of a label", "1 to 63 of [A-Za-z0-9._/-]", key)
             _check_text("label " + key, value)
         fields["labels"] = dict(labels)
     return fields
@@ -42,13 +43,13 @@ def checked_attributes(
 
 def checked_lease_ttl(seconds: float) -> str:
     """Returns the field of a check-in."""
-    _check(isinstance(seconds, (int, float)) and 1 <= seconds <= 10800, "lease_ttl", "from 1 to 10800 seconds", seconds)
+    check(isinstance(seconds, (int, float)) and 1 <= seconds <= 10800, "lease_ttl", "from 1 to 10800 seconds", seconds)
     return str(round(seconds * 1000))
 
 
 def spread_priority(pool: str, instance: str, priority: int) -> int:
     """Returns a priority by which each pool prefers another instance. A higher given one still wins."""
-    _check(abs(priority) < 1000, "priority", "from -999 to 999 with spread", priority)
+    check(abs(priority) < 1000, "priority", "from -999 to 999 with spread", priority)
     digest = hashlib.sha256(f"{pool} {instance}".encode()).digest()
     return priority * 1000 - int.from_bytes(digest[:4], "big") % 1000
 
@@ -69,9 +70,9 @@ def shortened(reason: str) -> str:
 
 
 def _check_text(field: str, text: object) -> None:
-    _check(isinstance(text, str) and len(text) <= MAX_TEXT, field, "a text of at most 256 characters", text)
+    check(isinstance(text, str) and len(text) <= MAX_TEXT, field, "a text of at most 256 characters", text)
 
 
-def _check(allowed: object, field: str, rule: str, value: object) -> None:
+def check(allowed: object, field: str, rule: str, value: object) -> None:
     if not allowed:
         raise ValueError(f"{field} must be {rule}, was {value!r:.300}")

@@ -6,18 +6,20 @@ import json
 import math
 import random
 import re
-from typing import Any, Dict, Optional, Sequence, Set, Tuple
+from typing import Any, Dict, List, Optional, Sequence, Set, Tuple
 from urllib.parse import quote
 
 from ._checkpoints import Checkpoints, Write, not_primary
 from ._endpoints import is_socket
 from ._failure import describe, type_of
-from ._grant import Grant, StopReason
+from ._grant import Grant
+from ._job_term import JobNews, JobTerm, Run
+from ._jobs import Job, JobList
 from ._limits import shortened
 from ._patience import Patience
 from ._process import ProcessWatch
-from ._skipped_jobs import SkippedJobs
 from ._status import Primary, Status
+from ._stop_reason import StopReason
 
 MAX_TIMEOUT = 20.0  # for a request; a node may delay its response for most of it, until something changes
 MAX_LEASE = 86400.0
@@ -73,6 +75,7 @@ class Response:
         self.write_message, self.notice = str(written.get("message", "")), str(body.get("leaseTtlNotice") or "")
         self.budget_notice = str(body.get("budgetNotice") or "")
         self.process_watch = None if body.get("processWatch") is None else dict(body["processWatch"])
+        self.jobs = JobNews(body)
         self.primary = None
         known = body.get("primary") or {}
         if known.get("instanceId"):
@@ -97,6 +100,7 @@ class MembershipStateMachine:
         supersedes: Sequence[int] = (),
         process_watch: Optional[ProcessWatch] = None,
         near_nodes: Sequence[str] = (),
+        jobs: Optional[JobList] = None,
         **attributes: Any
     ):
         self.grant: Optional[Grant] = None  # kept until its work has stopped and its writes have ended
@@ -108,7 +112,11 @@ class MembershipStateMachine:
         self._supersedes = [str(run) for run in supersedes]  # earlier runs that are certainly dead
         self._process_watch = process_watch
         self._work_failure: Optional[Dict[str, str]] = None  # for a leave, until a node has confirmed the release
-        self.skipped_jobs = SkippedJobs()
+        self._jobs = JobList() if jobs is None else jobs
+        self._starts: List[Tuple[Grant, Run]] = []  # runs that have yet to be taken
+        self._asked_last = False  # whether the latest request had a question about jobs
+        self._rejection: Optional[str] = None  # of a job that was declared after the first response
+        self._silent_until = -math.inf  # while a lease expires that must not be released
         self._name = "%s/%s" % (pool, instance)
         self._path = "/v1/pools/%s/instances/%s" % (quote(pool, safe=""), quote(instance, safe=""))
         self._nodes = random.sample(nodes, len(nodes))  # not all instances begin at the first one
@@ -127,6 +135,7 @@ class MembershipStateMachine:
         self._known = False  # whether it is known that no lease is held
         self._released = 0  # epoch that was given up, until a node has confirmed it
         self._highest = 0  # highest epoch that has been held
+        self._has_warned_of_epoch = False  # below that one
         self._failures = 0
         self._leaving = False
         self._superseded = False
@@ -150,13 +159,14 @@ class MembershipStateMachine:
     def next_request(self, now: float) -> Optional[Request]:
         """Returns the request that is due, if any. Only writes are sent between the end of a lease and that of its work."""
         self.expire(now)
-        grant = self.grant
+        grant, self.due = self.grant, max(self.due, self._silent_until)
         if self.over or self.in_flight or now < self.due or (grant and now >= grant.end and not grant.writes):
             return None
         self._seq += 1  # for every attempt, also a retry
         body: Dict[str, Any] = dict(self._identity, seq=str(self._seq))
         verb, timeout, wait = ":checkIn", MAX_TIMEOUT, 0.0
-        prompt = self._prompt or bool(grant and grant.writes)
+        asks = self._asked_last = grant is not None and self._asks_next(now, grant)
+        prompt = self._prompt or asks or bool(grant and grant.writes)
         node, returns = self._nodes[0], self._returning and not prompt and not self._leaving
         if returns:
             node, timeout = self._first, min(RETURN_TIMEOUT, self._interval / 4)
@@ -167,6 +177,7 @@ class MembershipStateMachine:
             self._gives_up = min(self._gives_up, now + LEAVE_PATIENCE)
         else:
             body.update(self._attributes)
+            self._jobs.attach_to(body)
             if self._unelectable_reason is not None:
                 body.update(electable=False, unelectableReason=self._unelectable_reason)
             if self._nonce:
@@ -177,13 +188,17 @@ class MembershipStateMachine:
                 self._process_watch.attach_to(body, node)
             if grant:
                 body["holdingEpoch"] = str(grant.epoch)
-                grant.writes.attach_to(body)
+                if asks:
+                    body["planJobs"] = grant.jobs.question(grant.epoch, grant.may_start_runs(now))
+                else:
+                    grant.writes.attach_to(body)
+                grant.jobs.attach_work_report(body)
                 timeout = min(timeout, (grant.writes_end - now) / 2)  # leaves time to try another node
             elif self._released:
                 body.update(holdingEpoch=str(self._released), release=True)
             elif self._known:
                 body["holdingEpoch"] = "0"
-            long_poll = "holdingEpoch" in body and not prompt and not returns and not (grant and grant.stop)
+            long_poll = "holdingEpoch" in body and not prompt and not returns and (not grant or self._listens(grant))
             timeout = min(timeout, self._patience.timeout(long_poll, self._failures))
             if long_poll:
                 # A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
@@ -194,12 +209,26 @@ class MembershipStateMachine:
         self.in_flight = Request(node, self._path + verb, body, now, max(timeout, MIN_PAUSE), wait)
         return self.in_flight
 
+    def _asks_next(self, now: float, grant: Grant) -> bool:
+        """Questions about jobs take turns with writes of checkpoints. While they fail, they also do so with renewals."""
+        yields = self._asked_last and (bool(grant.writes) or self._failures > 1)
+        return not yields and not grant.writes.is_under_way and grant.time_to_question(now) <= 0
+
+    def _listens(self, grant: Grant) -> bool:
+        """Whether news matter to the primary. While runs delay a stop, an operator may end them, or cancel the move."""
+        return not grant.stop or bool(grant.jobs.runs)
+
     def answered(self, now: float, request: Request, status: int, retry_after: str, text: str) -> None:
         """A node has responded."""
         if request is not self.in_flight:
             return
         if request.leaves and status not in TRANSIENT:  # also if it is rejected
             self._left()
+        elif status == 400 and self._response and self._jobs.has_new_jobs(request.body) and "job_report.jobs" in text:
+            self._reject_new_jobs(now, _message(text))
+        elif self.grant and "planJobs" in request.body and status < 500 and status not in (200, *TRANSIENT):
+            self.grant.jobs.refused(now, "%d: %s" % (status, _message(text)))
+            self._repeat(now)
         elif status == 400 and "checkpointWrite" in request.body and '"STALE_SEQUENCE"' in text:
             # A proxy may have sent the request twice, and the first copy was applied.
             self._retry(now, "%d: %s" % (status, _message(text)), str(status), 0.0)
@@ -249,23 +278,58 @@ class MembershipStateMachine:
     def stopped(self, now: float, grant: Grant, failure: Optional[BaseException] = None, began: bool = True) -> None:
         """The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop."""
         self.expire(now)
-        if not grant.returned:  # otherwise an exception may have cut an earlier call short
-            asked = grant.must_stop(now)
+        if grant.restarts and failure is None and not grant.must_stop(now):
+            grant.restarts = False
+        elif not grant.returned:  # otherwise an exception may have cut an earlier call short
+            asked = grant.must_stop(now) or grant.restarts
             grant.ask_to_stop(now, "RELEASED")
-            grant.returned, grant.releases = True, not asked
-            grant.stops_with_calls = asked and failure is None and bool(grant.calls)
-            if began and not grant.stops_with_calls:
+            if asked and isinstance(failure, Exception):
+                self._withhold_release(now, grant, "the work")
+            grant.returned, grant.releases, grant.has_failed = True, not asked, failure is not None
+            if began:
                 self._work_ended(now, grant, asked, failure)
         self._give_up(now, grant)
-
-    def call_ended(self, now: float, grant: Grant, call: object) -> None:
-        """One of the `calls` of this grant has returned. Safe to repeat."""
         self.expire(now)
-        grant.calls.discard(call)
-        if grant.stops_with_calls and not grant.calls:
-            grant.stops_with_calls = False
-            self._work_ended(now, grant, True, None)
+
+    def schedule(self, now: float, job: Job) -> None:
+        self._jobs.add(job)
+        self._report_soon(now)
+
+    def ask_about_jobs(self, now: float) -> bool:
+        """Ends a pause or a long poll if a question about jobs is due. Returns whether it has."""
+        self.expire(now)
+        is_idle = self.in_flight.wait > 0 if self.in_flight else not self._failures and now < self.due
+        if not (is_idle and self.grant and self.grant.time_to_question(now) <= 0):
+            return False
+        self._send_now(now)
+        return True
+
+    def take_starts(self) -> List[Tuple[Grant, Run]]:
+        """Returns the runs that must start now. Report the end of each with run_ended()."""
+        starts, self._starts = self._starts, []
+        return starts
+
+    def run_ended(self, now: float, grant: Grant, run: Run, error: Optional[BaseException]) -> None:
+        self.expire(now)
+        if error is not None and run.stop_reason(now):
+            self._withhold_release(now, grant, str(run))
+        grant.jobs.ended(now, run, error)
         self._give_up(now, grant)
+        self.ask_about_jobs(now)
+
+    def _withhold_release(self, now: float, grant: Grant, what: str) -> None:
+        if now < grant.end:
+            grant.unsafe_until = now + grant.valid
+            line = "%s: %s has failed while it stopped, and may still act on a server. No lease is released for %.0f s"
+            self._log.warning(line, self._name, what, grant.valid)
+
+    def _reject_new_jobs(self, now: float, message: str) -> None:
+        """As at the first contact, but the work and the runs end first."""
+        self._rejection = message
+        self._log.warning("%s: leaves the pool, because the cluster rejects a job: %s", self._name, message)
+        self._jobs.withdraw_new_jobs()
+        self._repeat(now)
+        self.leave(now)
 
     @property
     def leaving(self) -> bool:
@@ -286,14 +350,19 @@ class MembershipStateMachine:
         self._work_failure = {"epoch": str(grant.epoch), "reason": self._unfit}
 
     def _give_up(self, now: float, grant: Grant) -> None:
-        """Ends the grant if neither its work nor a call runs any more."""
-        grant.stopped = grant.returned and not grant.calls
-        if grant.stopped and grant is self.grant:
+        """Ends the grant if nothing runs any more, and a node has recorded that."""
+        if grant.stopped or not grant.returned or grant.holds or grant.jobs.runs:
+            grant.settles_by = math.inf
+            return
+        grant.settles_by = min(grant.settles_by, now + LEAVE_PATIENCE)
+        if grant.jobs.unsettled and now < min(grant.end, grant.settles_by):
+            return
+        if grant is self.grant:
             if self._unfit and self._fit_at == math.inf:  # it has stalled
                 self._fit_at = now + 1
             grant.end = min(grant.end, now + LEAVE_PATIENCE)  # for writes that still wait
             grant.replaced_end = min(grant.replaced_end, now + LEAVE_PATIENCE)
-            self.expire(now)
+        grant.stopped = True
 
     def write(self, now: float, write: Write) -> None:
         """Sends a write of checkpoints after the earlier ones, if its epoch is held."""
@@ -353,7 +422,8 @@ class MembershipStateMachine:
         self._leaving = True  # last, so that a call that an exception cuts short can be repeated
 
     def _left(self) -> None:
-        self.over, self.in_flight = "superseded" if self._superseded else "left", None
+        self.failure = self._rejection or self.failure
+        self.over, self.in_flight = "superseded" if self._superseded else "rejected" if self._rejection else "left", None
 
     def _notice(self, text: str) -> None:
         if text and text not in self._notices and len(self._notices) < MAX_NOTICES:
@@ -386,10 +456,18 @@ class MembershipStateMachine:
             grant.ask_to_stop(now, "LEASE_ENDED")
         if grant and now >= grant.writes_end:
             grant.writes.lease_ended()
+        if grant:
+            self._advance_jobs(now, grant)
+            self._give_up(now, grant)
         if grant and grant.stopped and not grant.writes:
+            self._silent_until = grant.unsafe_until
             self._released = grant.epoch if grant.releases else 0
             self._send_now(now)
             self.grant, self._known = None, True
+        if self._leaving and now < self._silent_until:
+            self._left()  # without a request, which would release the lease
+        if grant and grant.returned and grant.jobs.runs:
+            grant.progress(now)  # only runs are left, and the deadline doesn't apply to them
         if grant and grant.stalls <= now < grant.end and not self._unfit and not grant.stopped:
             grant.ask_to_stop(now, "NO_PROGRESS")
             self._unfit = "the work has made no progress for %g s" % self._progress_deadline
@@ -399,6 +477,13 @@ class MembershipStateMachine:
             self._unfit, self._fit_at, self._prompt = None, math.inf, True
         if now >= self._short_until:
             self._max_wait = MAX_WAIT
+
+    def _advance_jobs(self, now: float, grant: Grant) -> None:
+        if now >= grant.end:
+            grant.jobs.interrupt_all(now, "LEASE_ENDED")
+        grant.jobs.advance(now)
+        if grant.jobs.hands_over:
+            grant.ask_to_stop(now, "STEP_DOWN")
 
     def _work_ended(self, now: float, grant: Grant, asked: bool, failure: Optional[BaseException]) -> None:
         """After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time."""
@@ -417,7 +502,7 @@ class MembershipStateMachine:
                 self._report_failure(now, grant, failure)
             if self._rests > 1:
                 line += "; unelectable for %d s. The lease is held only while the work runs" % rest
-        if grant.calls:
+        if grant.jobs.runs:
             line += "; its jobs still run"
         (self._log.warning if text or (rests and self._rests > 1) else self._log.info)("%s: %s", self._name, line)
 
@@ -444,6 +529,7 @@ class MembershipStateMachine:
     def _end(self, now: float, reason: StopReason = "EPOCH_ENDED") -> None:
         if self.grant:
             self.grant.ask_to_stop(now, reason)
+            self.grant.jobs.interrupt_all(now, reason)
             self.grant.end = min(self.grant.end, now)
             if now >= self.grant.writes_end:
                 self.grant.writes.lease_ended()
@@ -474,8 +560,7 @@ class MembershipStateMachine:
         self._cluster_is_full = bool(response.budget_notice)
         if not (self.grant and self.grant.releases):
             self._work_failure = None
-        if response.primary and not response.epoch:
-            self.skipped_jobs.primary_seen = now
+        self._jobs.answered(request.body, response.jobs.stored_revision)
         if not challenged and response.role in ("ROLE_PRIMARY", "ROLE_DRAINING", "ROLE_STANDBY", "ROLE_UNELECTABLE"):
             self.registered = True
             if self._process_watch:
@@ -513,7 +598,7 @@ class MembershipStateMachine:
         if self._prompt or self._returning:  # prompt: the report has changed meanwhile
             self.due = min(self.due, now + MIN_PAUSE)
         self._prompt = self._prompt or (news and request.wait > 0)  # changes of the primary come in groups
-        if self.grant.writes if self.grant else self._leaving:
+        if (self.grant.writes or self.grant.time_to_question(now) <= 0) if self.grant else self._leaving:
             self.due = now
         self.expire(now)  # the release may have waited for this response
 
@@ -533,39 +618,62 @@ class MembershipStateMachine:
         if grant and grant.epoch == response.epoch:
             if now < grant.end and not grant.stopped:
                 grant.end = max(grant.end, end)
-            if draining:
-                grant.ask_to_stop(now, "STEP_DOWN")
+                if "planJobs" in request.body:
+                    self._starts += [(grant, run) for run in grant.jobs.answered(now, response.jobs)]
+            if not draining and not self._leaving and self._unelectable_reason is None and grant.resume(now):
+                self._log.info("%s: the move was cancelled; epoch %d continues", self._name, grant.epoch)
         elif response.epoch <= self._highest or draining or self._leaving or self._unelectable_reason is not None:
             # It has ended here, or ends before it begins.
             if response.epoch > self._highest:
                 self._end(now)
+            elif 0 < response.epoch < self._highest:
+                self._warn_of_old_epoch(response.epoch)
             self._known, self._highest = True, max(self._highest, response.epoch)
             if request.body.get("holdingEpoch") != "0":
                 self.due = now
         elif now < end:
             self._end(now)  # the work of an older grant may still be stopping
-            self._highest = response.epoch
-            self.grant = Grant(response.epoch, now, end, self._progress_deadline)
+            self._highest, self._has_warned_of_epoch = response.epoch, False
+            self.grant = Grant(response.epoch, now, end, self._progress_deadline, JobTerm(self._jobs, self._name, self._log))
+            self.grant.earlier_holds = grant.holds if grant else set()
             self.grant.checkpoints = response.checkpoints or Checkpoints(may_be_old=True)
             if response.checkpoints is None:
                 line = "%s: the agent or node at %s has delivered no checkpoints. Upgrade it first"
                 self._log.warning(line, self._name, request.node)
-            jobs = ", ".join(self.skipped_jobs.take_unattended(response.valid))
-            if jobs:
-                line = "%s: runs may be lost: this instance has skipped these jobs while no primary may have worked: %s"
-                self._log.warning(line, self._name, jobs)
         elif response.valid:
             self.due = now + MIN_PAUSE  # the response came too late
         grant = self.grant
         if grant and grant.epoch == response.epoch:
             grant.signed_token = response.signed_token or grant.signed_token
-            self._renew_by = self.due
-            wait = min(self._max_wait, self._interval / 2)
-            if wait >= MIN_WAIT and not grant.stop:
-                self.due -= wait  # the next renewal is a long poll that ends when the interval does
-                if self._process_watch and self._process_watch.watching:
-                    # Only a request that is under way notices a restart of the agent, which ends its watch.
-                    self.due = min(self.due, max(now, request.sent + STANDBY_PAUSE))
+            grant.valid = max(grant.valid, response.valid)
+            grant.jobs.follow(now, response.jobs, draining)
+            self._advance_jobs(now, grant)
+            self._plan_renewal(now, request, grant)
+
+    def _plan_renewal(self, now: float, request: Request, grant: Grant) -> None:
+        self._renew_by = self.due
+        wait = min(self._max_wait, self._interval / 2)
+        if wait < MIN_WAIT or not self._listens(grant):
+            return
+        self.due -= wait  # the next renewal is a long poll that ends when the interval does
+        soon = max(now, request.sent + STANDBY_PAUSE)
+        if "planJobs" in request.body or "checkpointWrite" in request.body:
+            # It has taken the place of a long poll. The short pause saves a recall if another one follows.
+            self.due, self._renew_by = min(self.due, now + MIN_PAUSE), min(self._renew_by, now + wait)
+        elif self._jobs and (not request.wait or now < request.sent + request.wait) and soon < self.due:
+            self.due, self._renew_by = soon, soon + wait
+        elif self._process_watch and self._process_watch.watching:
+            # Only a request that is under way notices a restart of the agent, which ends its watch.
+            self.due = min(self.due, soon)
+
+    def _warn_of_old_epoch(self, epoch: int) -> None:
+        if not self._has_warned_of_epoch:
+            self._has_warned_of_epoch = True
+            self._log.warning(
+                "%s: starts no work in epoch %d, because it has had epoch %d already. The cluster has probably been"
+                " installed again without its data. Restore a backup, or restart this process and reset the epochs that"
+                " your resources remember", self._name, epoch, self._highest
+            )
 
     def _retry(self, now: float, why: str, kind: str, delay: float) -> None:
         """Selects the next node."""

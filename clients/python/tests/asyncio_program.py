@@ -1,8 +1,6 @@
-"""Instance with asyncio: asyncio_program.py POOL INSTANCE. Part of docs/guide/python.md, and run by test_member.py."""
+"""Instance with asyncio: asyncio_program.py POOL INSTANCE. Run by test_member.py."""
 import asyncio
-import signal
 import sys
-from contextlib import suppress
 
 from coordinator import Member
 
@@ -17,10 +15,4 @@ async def work(epoch):
         print("standby", flush=True)
 
 
-async def main():
-    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, asyncio.current_task().cancel)
-    with suppress(asyncio.CancelledError):
-        await Member(pool, instance).run(work)
-
-
-asyncio.run(main())
+asyncio.run(Member(pool, instance).run(work))

@@ -5,7 +5,6 @@ from typing import List
 import anyio
 from fastapi.concurrency import run_in_threadpool
 
-from coordinator import Lease
 from tests.test_abilities import PATIENCE
 from tests.test_executor_calls import BlockingCallTest
 
@@ -28,18 +27,16 @@ class FastApiThreadsTest(BlockingCallTest):
             await asyncio.sleep(0.5)
             role = self.member.status.role
             self.may_end.set()
-            await asyncio.to_thread(self.hand_over)
+            await self.hand_over()
             run.cancel()
             self.assertEqual(role, "DRAINING")
 
         asyncio.run(main())
 
     def test_thread_of_a_request_and_one_that_never_began_hold_nothing(self) -> None:
-        self.become_primary()
         ran: List[bool] = []
 
-        @self.member.primary_only
-        async def job(_: Lease) -> None:
+        async def job() -> None:
             with anyio.move_on_after(0.01):
                 await run_in_threadpool(ran.append, True)
 
@@ -47,8 +44,8 @@ class FastApiThreadsTest(BlockingCallTest):
             anyio.to_thread.current_default_thread_limiter().total_tokens = 1
             request = asyncio.ensure_future(run_in_threadpool(self.block))
             await asyncio.to_thread(self.began.wait, PATIENCE)
-            await job()
-            self.hand_over()
+            await self.run_job(job)
+            await self.hand_over()
             self.may_end.set()
             await request
 
@@ -56,12 +53,13 @@ class FastApiThreadsTest(BlockingCallTest):
         self.assertEqual(ran, [])
 
     def test_arguments_result_and_exception_pass_through(self) -> None:
-        self.become_primary()
+        async def job() -> None:
+            self.results.append(await run_in_threadpool(int, "101", base=2))
+            await run_in_threadpool(int, "102", base=2)
 
-        @self.member.primary_only
-        async def job(_: Lease, digits: str) -> int:
-            return int(await run_in_threadpool(int, digits, base=2))
+        async def main() -> None:
+            await self.run_job(job)
+            await self.hand_over()
 
-        self.assertEqual(asyncio.run(job("101")), 5)
-        self.assertRaises(ValueError, asyncio.run, job("102"))
-        self.hand_over()
+        asyncio.run(main())
+        self.assertEqual((self.results[0], type(self.results[1])), (5, ValueError))

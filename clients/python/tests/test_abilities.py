@@ -29,6 +29,13 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.01)
 
 
+async def eventually(condition: Callable[[], object]) -> None:
+    ends = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < ends, "not in time"
+        await asyncio.sleep(0.01)
+
+
 def idle(lease: Lease) -> None:
     lease.wait(4 * PATIENCE)
 
@@ -56,10 +63,29 @@ class StandaloneTest(LoggedTest):
         until(lambda: member.status.role == "UNELECTABLE")
         self.assertEqual(member.status.unelectable_reason, "warming up" + 246 * "!")
         member.electable()
-        until(lambda: member.primary == Primary("a", 1, "here"))
+        until(lambda: member.primary and (member.primary.instance, member.primary.address) == ("a", "here"))
         member.close()
         self.assertEqual((member.status.role, member.primary), ("CLOSED", None))
         self.await_log("there is no cluster")
+
+    def test_epochs_begin_at_the_wall_clock(self) -> None:
+        before = time.time_ns() // 1000
+        with Member("billing", standalone=True) as member:
+            self.assertTrue(before < next(iter(member)).epoch < 2**53)
+
+    def test_default_id_is_the_host_name_with_a_random_suffix(self) -> None:
+        with mock.patch("socket.gethostname", return_value="web 1:" + 200 * "x"):
+            first, second = Member("billing").instance, Member("billing").instance
+        self.assertRegex(first, "^web-1-x{114}--[0-9a-f]{6}$")
+        self.assertNotEqual(first, second)
+        with self.assertRaisesRegex(ValueError, "state_dir needs an instance id"):
+            Member("billing", state_dir="state")
+
+    def test_fork_draws_another_default_id_but_keeps_a_given_one(self) -> None:
+        drawn, given = Member("billing", standalone=True), Member("billing", "a", standalone=True)
+        of_parent = drawn.instance
+        with mock.patch("coordinator._process._forks", 7), drawn, given:
+            self.assertEqual((drawn.instance == of_parent, given.instance), (False, "a"))
 
     def test_failed_work_is_logged_and_runs_again_after_a_rest(self) -> None:
         begins: List[float] = []
@@ -74,8 +100,11 @@ class StandaloneTest(LoggedTest):
         self.await_log("OSError: no database")
 
     def test_failed_coroutine_runs_again_only_with_retry(self) -> None:
+        epochs: List[int] = []
+
         async def work(epoch: int) -> None:
-            if epoch == 2:
+            epochs.append(epoch)
+            if len(epochs) == 3:
                 member.close()
                 await asyncio.sleep(PATIENCE)
             raise OSError("no database")
@@ -85,7 +114,7 @@ class StandaloneTest(LoggedTest):
         self.await_log("leaves the pool because its work has failed")
         member = Member("billing", "a", standalone=True)
         asyncio.run(member.run(work, retry=True))
-        self.await_log("the work of epoch 2 has stopped")
+        self.await_log(f"the work of epoch {epochs[1] + 1} has stopped")
 
     def test_error_in_the_loop_is_logged(self) -> None:
         with self.assertRaises(OSError), Member("billing", "a", standalone=True) as member:
@@ -116,13 +145,15 @@ class StandaloneTest(LoggedTest):
     def test_cancelled_run_leaves_without_taking_another_epoch(self) -> None:
         member = Member("billing", "a", standalone=True)
         leave = member.__exit__
+        epochs: List[int] = []
 
         def leave_late() -> None:
-            until(lambda: member.status.role == "CLOSED" or member._machine._highest > 1)
+            until(lambda: member.status.role == "CLOSED" or member._machine._highest > epochs[0])
             leave()
 
         async def main() -> None:
-            async def work(_: int) -> None:
+            async def work(epoch: int) -> None:
+                epochs.append(epoch)
                 run.cancel()
                 await asyncio.sleep(PATIENCE)
 
@@ -131,7 +162,7 @@ class StandaloneTest(LoggedTest):
 
         with mock.patch.object(member, "__exit__", leave_late):
             asyncio.run(main())
-        self.assertEqual((member.status.role, member._machine._highest), ("CLOSED", 1))
+        self.assertEqual((member.status.role, member._machine._highest), ("CLOSED", epochs[0]))
 
     def test_values_that_no_node_accepts_fail_at_once(self) -> None:
         invalid: List[Tuple[str, Dict[str, Any]]] = [

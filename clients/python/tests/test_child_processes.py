@@ -1,71 +1,111 @@
-"""The lease is held for the processes of a coroutine that the client has cancelled, and for no others."""
+"""The lease is held for the processes that the work or a job has started, and for no others."""
 import asyncio
-from asyncio.subprocess import PIPE, Process
-from typing import Any, Callable, List
+import multiprocessing
+import os
+import signal
+import subprocess
+import sys
+import unittest
+from contextlib import suppress
+from typing import List
+from unittest import mock
 
 from coordinator import Lease, Member
-from tests.test_abilities import PATIENCE, LoggedTest
+from tests.test_abilities import PATIENCE, LoggedTest, eventually, until
+
+SCRIPT = f"sleep {PATIENCE} & echo $!; wait"  # prints the id of its child
 
 
-async def until(condition: Callable[[], object]) -> None:
-    for _ in range(PATIENCE * 100):
-        if condition():
-            return
-        await asyncio.sleep(0.01)
-    raise AssertionError("the condition isn't met")
+def kill(pid: int) -> None:
+    with suppress(ProcessLookupError):
+        os.kill(pid, signal.SIGKILL)
 
 
+@unittest.skipUnless(sys.platform == "linux", "needs /proc")
 class ChildProcessesTest(LoggedTest):
     def setUp(self) -> None:
         super().setUp()
         self.member = Member("billing", "a", standalone=True)
-        self.children: List[Process] = []
+        self.addCleanup(self.member.close)
+        self.pids: List[int] = []
+        leftover = mock.patch("coordinator._activity.LEFTOVER", 0)
+        leftover.start()
+        self.addCleanup(leftover.stop)
 
-    async def start_child(self) -> Process:
-        self.children.append(await asyncio.create_subprocess_exec("cat", stdin=PIPE))
-        return self.children[-1]
+    def start_cat(self) -> "subprocess.Popen[bytes]":
+        cat = subprocess.Popen(["cat"], stdin=subprocess.PIPE)
+        self.addCleanup(cat.communicate)
+        self.pids.append(cat.pid)
+        return cat
 
-    async def finish(self, running: "asyncio.Future[Any]") -> None:
-        for child in self.children:
-            child.kill()
-            await child.wait()
-        await until(lambda: self.member.status.role == "UNELECTABLE")
-        running.cancel()
-        await asyncio.wait({running})
+    def hand_over(self) -> None:
+        self.member.unelectable("disk full")
+        until(lambda: self.member.status.role == "UNELECTABLE")
 
-    def test_process_keeps_the_lease_after_its_work_was_cancelled(self) -> None:
-        ended: List[bool] = []
+    def assert_holds_until_it_is_killed(self) -> None:
+        until(lambda: self.pids)
+        try:
+            self.member.unelectable("disk full")
+            until(lambda: any("the lease is held for" in line and f"process {self.pids[0]} " in line for line in self.lines))
+            self.assertEqual(self.member.status.role, "DRAINING")
+        finally:
+            kill(self.pids[0])
+        self.hand_over()
 
+    def test_process_that_a_job_has_left_holds_the_lease(self) -> None:
+        self.member.schedule("job", 3600, lambda *_: self.start_cat())
+        self.member.start()
+        self.assert_holds_until_it_is_killed()
+
+    def test_process_of_multiprocessing_holds_the_lease(self) -> None:
+        def work(lease: Lease) -> None:
+            process = multiprocessing.get_context("spawn").Process(target=signal.pause, daemon=True)
+            process.start()
+            self.pids.append(process.pid or 0)
+            lease.wait(PATIENCE)
+
+        self.member.start(work)
+        self.assert_holds_until_it_is_killed()
+
+    def test_descendant_holds_the_lease_after_the_work_has_ended_its_script(self) -> None:
+        def work(lease: Lease) -> None:
+            with subprocess.Popen(SCRIPT, shell=True, stdout=subprocess.PIPE) as script:
+                assert script.stdout
+                self.pids.append(int(script.stdout.readline()))
+                lease.wait(PATIENCE)
+                script.terminate()
+
+        self.member.start(work)
+        self.assert_holds_until_it_is_killed()
+
+    def test_descendant_holds_the_lease_after_a_coroutine_has_ended_its_script(self) -> None:
         async def work(_: int) -> None:
+            script = await asyncio.create_subprocess_shell(SCRIPT, stdout=subprocess.PIPE)
+            assert script.stdout
+            self.pids.append(int(await script.stdout.readline()))
             try:
-                await (await self.start_child()).wait()
+                await script.wait()
             finally:
-                ended.append(True)
+                script.terminate()
 
         async def main() -> None:
             running = asyncio.ensure_future(self.member.run(work))
-            await until(lambda: self.children)
-            self.member.unelectable("disk full")
-            await until(lambda: ended)
-            await asyncio.sleep(0.5)
-            role = self.member.status.role
-            await self.finish(running)
-            self.assertEqual(role, "DRAINING")
+            await asyncio.get_running_loop().run_in_executor(None, self.assert_holds_until_it_is_killed)
+            running.cancel()
+            await eventually(running.done)
 
         asyncio.run(main())
 
-    def test_process_that_a_finished_job_has_left_running_holds_nothing(self) -> None:
-        @self.member.primary_only
-        async def job(_: Lease) -> None:
-            await self.start_child()
+    def test_processes_from_before_the_term_and_from_outside_of_the_work_hold_nothing(self) -> None:
+        before = self.start_cat()
+        self.member.schedule("job", 3600, lambda *_: subprocess.run(["true"], check=True))
+        self.member.start().wait_for_role()
+        outside = self.start_cat()
+        self.hand_over()
+        self.assertEqual((before.poll(), outside.poll()), (None, None))
 
-        async def main() -> None:
-            running = asyncio.ensure_future(self.member.run())
-            await self.member.wait_for_role_async()
-            await job()
-            self.member.unelectable("disk full")
-            await until(lambda: self.member.status.role == "UNELECTABLE")
-            self.assertIsNone(self.children[0].returncode)
-            await self.finish(running)
-
-        asyncio.run(main())
+    def test_process_that_follows_the_loop_holds_nothing(self) -> None:
+        with self.member:
+            next(iter(self.member))
+        self.start_cat()
+        self.assertEqual(self.member._activities.all, [])

@@ -2,11 +2,11 @@
 import asyncio
 import threading
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
-from typing import Any, List, Optional
+from typing import Any, Awaitable, Callable, List, Optional
 from unittest import mock
 
-from coordinator import Lease, Member
-from tests.test_abilities import PATIENCE, LoggedTest, until
+from coordinator import Member
+from tests.test_abilities import PATIENCE, LoggedTest, eventually, until
 
 
 class BlockingCallTest(LoggedTest):
@@ -18,58 +18,65 @@ class BlockingCallTest(LoggedTest):
         self.addCleanup(self.member.close)
         self.began, self.may_end = threading.Event(), threading.Event()
         self.addCleanup(self.may_end.set)
+        self.results: List[Any] = []
 
-    def become_primary(self) -> None:
-        self.member.start()
-        until(self.member.primary_only(lambda _: True))
+    async def run_job(self, job: Callable[[], Awaitable[Any]]) -> "asyncio.Future[None]":
+        """Returns the task of the member when the job has ended once on this loop."""
+        ended = asyncio.Event()
+
+        @self.member.schedule("job", 3600)
+        async def once(*_: object) -> None:
+            try:
+                self.results.append(await job())
+            except Exception as error:
+                self.results.append(error)
+            finally:
+                ended.set()
+
+        running = asyncio.ensure_future(self.member.run())
+        await asyncio.wait_for(ended.wait(), PATIENCE)
+        return running
 
     def block(self) -> None:
         self.began.set()
         self.may_end.wait(PATIENCE)
 
-    def hand_over(self) -> None:
+    async def hand_over(self) -> None:
         self.member.unelectable("disk full")
-        until(lambda: self.member.status.role == "UNELECTABLE")
+        await eventually(lambda: self.member.status.role == "UNELECTABLE")
 
 
 class ExecutorCallsTest(BlockingCallTest):
-    def setUp(self) -> None:
-        super().setUp()
-        self.become_primary()
-
-    def test_function_keeps_the_lease_after_its_job_was_cancelled(self) -> None:
-        @self.member.primary_only
-        async def job(_: Lease) -> None:
-            await asyncio.get_running_loop().run_in_executor(None, self.block)
+    def test_function_keeps_the_lease_after_its_job_has_returned(self) -> None:
+        async def job() -> None:
+            asyncio.get_running_loop().run_in_executor(None, self.block)
 
         async def main() -> None:
-            call = asyncio.ensure_future(job())
-            await asyncio.get_running_loop().run_in_executor(None, self.began.wait, PATIENCE)
-            call.cancel()
-            await asyncio.wait({call})
+            await self.run_job(job)
             self.member.unelectable("disk full")
-            await asyncio.sleep(0.5)
-            self.assertEqual(self.member.status.role, "DRAINING")
+            await eventually(lambda: any("held for a function in an executor" in line for line in self.lines))
+            role = self.member.status.role
             self.may_end.set()
+            await self.hand_over()
+            self.assertEqual(role, "DRAINING")
 
         asyncio.run(main())
-        self.hand_over()
 
     def test_other_functions_and_one_that_never_began_hold_nothing(self) -> None:
         ran: List[bool] = []
+        executor = ThreadPoolExecutor(1)
 
-        @self.member.primary_only
-        async def job(_: Lease, executor: Optional[ThreadPoolExecutor]) -> None:
-            asyncio.get_running_loop().run_in_executor(executor, ran.append, True).cancel()
+        async def job() -> None:
+            for each in (None, executor):
+                asyncio.get_running_loop().run_in_executor(each, ran.append, True).cancel()
 
         async def main() -> None:
-            loop, executor = asyncio.get_running_loop(), ThreadPoolExecutor(1)
+            loop = asyncio.get_running_loop()
             loop.set_default_executor(executor)
             other = loop.run_in_executor(None, self.block)
-            await job(None)
-            await job(executor)
+            await self.run_job(job)
             again = loop.run_in_executor(None, self.block)
-            self.hand_over()
+            await self.hand_over()
             self.may_end.set()
             await asyncio.gather(other, again)
 
@@ -88,8 +95,8 @@ class ExecutorCallsTest(BlockingCallTest):
             await asyncio.get_running_loop().run_in_executor(None, self.began.wait, PATIENCE)
             closed, role = self.began.is_set(), member.status.role
             self.may_end.set()
-            for call in member._calls:  # ends a deadlock, so that the test can fail
-                call.ended |= not closed
+            if not closed:
+                member._activities.all[0]._calls.clear()  # ends a deadlock, so that the test can fail
             await run
             self.assertEqual((closed, role, member.status.role), (True, "DRAINING", "CLOSED"))
 
@@ -110,45 +117,47 @@ class ExecutorCallsTest(BlockingCallTest):
             member.close()
             return member.status.role
 
-        @self.member.primary_only
-        async def job(_: Lease) -> str:
-            return await asyncio.get_running_loop().run_in_executor(None, close, other)
-
         async def main() -> None:
             loop = asyncio.get_running_loop()
             loop.set_default_executor(ThreadPoolExecutor(1))
-            self.assertEqual(await job(), "CLOSED")
+            await self.run_job(lambda: loop.run_in_executor(None, close, other))
+            self.assertEqual(self.results, ["CLOSED"])
             self.assertEqual(await loop.run_in_executor(None, close, self.member), "CLOSED")  # in the same thread
 
         asyncio.run(main())
 
     def test_function_that_its_executor_refuses_holds_nothing(self) -> None:
-        @self.member.primary_only
-        async def job(_: Lease) -> None:
-            executor = ThreadPoolExecutor(1)
-            executor.shutdown()
-            await asyncio.get_running_loop().run_in_executor(executor, self.block)
+        executor = ThreadPoolExecutor(1)
+        executor.shutdown()
 
-        self.assertRaisesRegex(RuntimeError, "after shutdown", asyncio.run, job())
-        self.hand_over()
+        async def main() -> None:
+            await self.run_job(lambda: asyncio.get_running_loop().run_in_executor(executor, self.block))
+            await self.hand_over()
+
+        asyncio.run(main())
+        self.assertIn("after shutdown", str(self.results[0]))
 
     def test_function_that_its_executor_drops_after_the_end_of_the_loop_holds_nothing(self) -> None:
         executor = mock.Mock(ThreadPoolExecutor)
         executor.submit.return_value = Future()
+        loops: List[asyncio.AbstractEventLoop] = []
 
-        @self.member.primary_only
-        async def job(_: Lease) -> None:
-            asyncio.get_running_loop().run_in_executor(executor, self.block)
+        @self.member.schedule("job", 3600)
+        async def job(*_: object) -> None:
+            loops.append(asyncio.get_running_loop())
+            loops[0].run_in_executor(executor, self.block)
 
-        asyncio.run(job())
-        with mock.patch("concurrent.futures._base.LOGGER"):  # asyncio may find its loop closed
+        self.member.start()
+        until(lambda: loops and loops[0].is_closed())
+        with mock.patch("concurrent.futures._base.LOGGER"):  # asyncio finds its loop closed
             executor.submit.return_value.cancel()
-        self.hand_over()
+        asyncio.run(self.hand_over())
 
-    def test_pool_of_processes_receives_its_function(self) -> None:
-        @self.member.primary_only
-        async def job(_: Lease) -> Any:
+    def test_pool_of_processes_receives_its_function_and_its_idle_workers_hold_nothing(self) -> None:
+        async def main() -> None:
             with ProcessPoolExecutor(1) as processes:
-                return await asyncio.get_running_loop().run_in_executor(processes, abs, -7)
+                await self.run_job(lambda: asyncio.get_running_loop().run_in_executor(processes, abs, -7))
+                await self.hand_over()
 
-        self.assertEqual(asyncio.run(job()), 7)
+        asyncio.run(main())
+        self.assertEqual(self.results, [7])

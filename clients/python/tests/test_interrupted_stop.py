@@ -76,23 +76,11 @@ class InterruptedStopTest(LoggedTest):
 
         self.at_each_step(program)
 
-    def test_job_in_the_main_thread_leaves_the_pool(self) -> None:
-        def program(member: Member, signal: Signal) -> None:
-            job = member.start().primary_only(lambda _: True)
-            try:
-                self.assertTrue(job())
-                signal.arm()
-                job()
-            finally:
-                member.__exit__()
-
-        self.at_each_step(program)
-
     def test_lease_lasts_after_break_until_the_next_loop_begins(self) -> None:
         with Member("billing", "a", standalone=True) as member:
             first = next(iter(member))
             self.assertFalse(first.wait(0.5))
-            self.assertEqual((next(iter(member)).epoch, first.stop_reason), (2, "RELEASED"))
+            self.assertEqual((next(iter(member)).epoch, first.stop_reason), (first.epoch + 1, "RELEASED"))
 
     def test_other_thread_that_has_left_its_loop_is_warned_and_keeps_a_new_lease(self) -> None:
         member, seconds = Member("billing", "a", standalone=True), itertools.count()
@@ -104,9 +92,9 @@ class InterruptedStopTest(LoggedTest):
             return member.status.role == "PRIMARY"
 
         with member, ThreadPoolExecutor(1) as thread:
-            self.assertEqual(thread.submit(lambda: next(iter(member)).epoch).result(), 1)
+            first = thread.submit(lambda: next(iter(member)).epoch).result()
             until(is_primary_a_second_later)
             self.assertTrue(all(is_primary_a_second_later() for _ in range(60)))
             self.await_log("WARNING:coordinator:billing/a: a thread has left its loop")
-            self.assertEqual(next(iter(member)).epoch, 2)
+            self.assertEqual(next(iter(member)).epoch, first + 1)
         self.assertEqual(sum("has left its loop" in line for line in self.lines), 1)

@@ -5,6 +5,7 @@ import logging
 import multiprocessing
 import os
 import shutil
+import signal
 import socket
 import ssl
 import subprocess
@@ -261,7 +262,7 @@ class MemberTest(unittest.TestCase):
         self.assertEqual(left, [True])
         self.assertEqual(working, [True])
 
-    @mock.patch("coordinator._member._CLEAN_UP", 0.2)
+    @mock.patch("coordinator._coroutines.CLEAN_UP", 0.2)
     def test_program_ends_although_the_work_swallows_a_cancellation(self):
         working = []
 
@@ -346,7 +347,7 @@ class MemberTest(unittest.TestCase):
         self.assertEqual(program.stdout.readline(), "primary epoch=7\n")
         program.terminate()
         self.assertEqual(program.communicate(timeout=30), ("standby\n", ""))
-        self.assertEqual(program.returncode, 0)
+        self.assertEqual(program.returncode, -signal.SIGTERM)
         self.assertTrue(node.left)
 
     def test_invalid_token_is_not_logged(self):

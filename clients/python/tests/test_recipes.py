@@ -1,5 +1,6 @@
 """The transactions of clients/recipes, and how its programs end. RecipesIT tests the rest."""
 import os
+import signal
 import sqlite3
 import subprocess
 import sys
@@ -49,7 +50,7 @@ class FenceTest(unittest.TestCase):
 
 class ProgramsTest(unittest.TestCase):
     def test_programs_leave_on_term(self):
-        for program, status in (("consume.py", 0), ("migrate.py", 1), ("nightly.py", 1)):
+        for program, status in (("consume.py", -signal.SIGTERM), ("migrate.py", -signal.SIGTERM)):
             with self.subTest(program):
                 node = Node(role="ROLE_STANDBY")
                 self.addCleanup(node.stop)
