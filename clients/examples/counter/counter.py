@@ -4,7 +4,6 @@
 
 Needs the package in clients/python. Guide: docs/guide/checkpoints.md
 """
-import signal
 import sys
 
 from coordinator import Lease, Member
@@ -19,7 +18,6 @@ def work(lease: Lease) -> None:
 
 
 pool, instance = sys.argv[1:]
-signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 with Member(pool, instance, lease_ttl=20, spread=True) as member:
     for granted in member:
         work(granted)

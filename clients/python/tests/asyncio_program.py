@@ -1,4 +1,4 @@
-"""Instance with asyncio: asyncio_program.py POOL INSTANCE. Run by test_member.py."""
+"""Instance with asyncio: asyncio_program.py POOL INSTANCE. Part of docs/guide/python.md, and run by test_member.py."""
 import asyncio
 import sys
 
