@@ -49,7 +49,7 @@ class ProcessTree:
             return
         processes = _processes(max_age)
         with self._lock:
-            found = {pid for pid, (_, is_running) in self._running.items() if is_running()}
+            found = set(self._running)
             while found:
                 children = [each for each in processes if each.parent in found and each.pid not in self._running]
                 for child in children:
