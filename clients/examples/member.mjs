@@ -25,5 +25,4 @@ async function work({ epoch, signal }) {
 }
 
 const member = new Member(pool, instance);
-for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => member.leave());
 await member.run(work); // whenever this instance is primary

@@ -1,6 +1,13 @@
+/// <reference lib="esnext.disposable" />
+
+/** Why an instance no longer has its lease. */
+export type LeaseEnd = 'LEASE_ENDED' | 'EPOCH_ENDED' | 'SUPERSEDED';
+
 /** Why work must stop. */
-export type StopReason =
-  | 'STEP_DOWN' | 'LEASE_ENDED' | 'EPOCH_ENDED' | 'NO_PROGRESS' | 'UNELECTABLE' | 'CLOSED' | 'SUPERSEDED' | 'RELEASED';
+export type StopReason = LeaseEnd | 'STEP_DOWN' | 'NO_PROGRESS' | 'UNELECTABLE' | 'CLOSED' | 'RELEASED';
+
+/** Why a job must stop: also its time limit, `coordctl jobs stop`, or a move that doesn't wait for jobs. */
+export type JobStopReason = LeaseEnd | 'TIMED_OUT' | 'STOPPED' | 'INTERRUPTED';
 
 /** The right to work as primary. */
 export interface Lease {
@@ -30,6 +37,28 @@ export interface Lease {
    * the lease at the latest. Writes are applied in order, and before the release.
    */
   writeCheckpoints(values: Readonly<Record<string, string | null>>): Promise<void>;
+}
+
+/** One run of a scheduled job, with its lease. */
+export interface JobRun extends Omit<Lease, 'signal' | 'stopReason' | 'progress'> {
+  /** The time for which this run was scheduled. A repeated run has the same, so it can serve as an idempotency key. */
+  readonly due: Date;
+  /** Aborted only for a JobStopReason. A planned handover and a shutdown wait for the run. */
+  readonly signal: AbortSignal;
+  /** Why the run must stop; null while it may continue. */
+  stopReason(): JobStopReason | null;
+}
+
+/** Time between the end of a run and the next one: milliseconds, or a `Temporal.Duration`. Whole seconds, up to 365 days. */
+export type Delay = number | { total(unit: 'milliseconds'): number };
+
+export interface JobOptions {
+  /** How long after its due time a run may still start: whole seconds, up to 365 days. Default: one day. */
+  catchUpMs?: number;
+  /** Whether an interrupted run starts again, at most twice. Default: it is only reported. */
+  repeatInterrupted?: boolean;
+  /** After this time, the signal of a run is aborted, and the run has failed. Default: no limit. */
+  timeLimitMs?: number;
 }
 
 /** Named values that a primary hands to the next one. */
@@ -99,9 +128,12 @@ export interface MemberOptions extends Attributes {
   spread?: boolean;
   /** The agent at `unix:PATH` ends the lease as soon as this process has exited. No child process may work on then. */
   endsWithProcess?: boolean;
-  /** Local directory with which a restarted process doesn't wait for its own lease. A second live process is refused. */
+  /**
+   * Local directory with which a restarted process doesn't wait for its own lease. A second live process is refused.
+   * Needs an instance id.
+   */
   stateDir?: string;
-  /** For development: there is no cluster, and every instance is primary. */
+  /** For development: there is no cluster, and every instance is primary. Jobs with a cron line don't run. */
   standalone?: boolean;
   /** Paths of PEM files, and of a file with an access token. They are read again for every request. */
   ca?: string;
@@ -116,40 +148,44 @@ export interface MemberOptions extends Attributes {
 }
 
 /** Instance of a pool. */
-export class Member {
-  constructor(pool: string, instance: string, options?: MemberOptions);
+export class Member implements AsyncDisposable {
+  /** The default for `instance` is the host name with a random suffix. */
+  constructor(pool: string, instance?: string, options?: MemberOptions);
+  constructor(pool: string, options: MemberOptions);
   /**
-   * Runs the work whenever this instance is primary, until leave() is called. The work may throw when its signal is
-   * aborted. Other errors fail the term, end the membership and are thrown again. With `retry` they are logged
-   * instead, and the work runs again after a rest or on another instance.
+   * Declares a job that the primary runs, before or after run(). Each due run is done once, or reported. A job that
+   * throws is logged, and doesn't cost the lease.
    *
-   * Without work, the instance only holds the lease for functions with primaryOnly().
+   * Throws a TypeError for an invalid value. Only a node can check a cron line: if it is invalid, the instance leaves the
+   * pool, and run() rejects with a RejectedError.
+   *
+   * @param name 1 to 64 of `[A-Za-z0-9._:-]`, the same on all instances
+   * @param when a cron line that ends with its time zone, such as `'0 3 * * * Europe/Berlin'`, or a delay
+   * @param job its promise is awaited
+   */
+  schedule(name: string, when: string | Delay, job: (run: JobRun) => unknown, options?: JobOptions): void;
+  /**
+   * Joins the pool, and runs the work and the jobs whenever this instance is primary, until leave() is called. If the
+   * application has no handler for SIGTERM or SIGINT, that signal leaves the pool too, and then ends the process.
+   *
+   * When its signal is aborted, the work may return or throw an AbortError. After another error, the lease has to expire.
+   * An error at any other time fails the term, ends the membership and is thrown again. With `retry` it is logged
+   * instead, and the work runs again after a rest or on another instance.
    */
   run(work?: (lease: Lease) => Promise<unknown>, options?: { retry?: boolean }): Promise<void>;
   /**
-   * Waits until this instance knows whether it is primary, so that the first jobs of a scheduler run on time.
+   * Waits until this instance knows whether it is primary.
    *
    * Call it after run(). It resolves ten seconds after that start at the latest, and tells whether the role is known.
    */
   waitForRole(): Promise<boolean>;
   /**
-   * Wraps the job of a scheduler. On the primary, a call runs the job and holds the lease until it has returned: a
-   * handover or a shutdown waits. Elsewhere, it resolves to SKIPPED. Call run() too.
-   *
-   * Call waitForRole() before the scheduler starts. Otherwise the first calls wait for the role, and then run one at a
-   * time, in their order. New calls of this wrapper queue behind them, until 20 s after run().
-   *
-   * A call from another such job is part of that run. It is still admitted after a request to stop, unless the job
-   * starts its next round without awaiting it. So a loop of such calls must watch its lease.
-   *
-   * If the job throws an AbortError because it must stop, that is logged, and the call resolves to STOPPED. Another error
-   * is logged and goes to the caller. It doesn't affect the lease.
+   * Stops the work, waits for it, for running jobs and for the processes and threads that they have started, releases the
+   * lease and ends run(). Resolves when that is done; inside the work or a job, at once.
    */
-  primaryOnly<Args extends unknown[], Result, This = unknown>(
-    job: (this: This, lease: Lease, ...args: Args) => Result,
-  ): (this: This, ...args: Args) => Promise<Awaited<Result> | typeof SKIPPED | typeof STOPPED>;
-  /** Stops the work, releases the lease and ends run(). Resolves when that is done; inside the work, at once. */
   leave(): Promise<void>;
+  /** The same as leave(), for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
   /** The role of this instance, the primary, and why check-ins fail. Needs no network. */
   get status(): Status;
   /** The primary of the pool with its address. */
@@ -163,12 +199,6 @@ export class Member {
   /** Changes what is given. `labels` replace all earlier ones. */
   update(attributes: Attributes): void;
 }
-
-/** Result of a function with primaryOnly() that didn't run, because this instance isn't primary. */
-export const SKIPPED: unique symbol;
-
-/** Result of a function with primaryOnly() that was aborted, because this instance had to stop. */
-export const STOPPED: unique symbol;
 
 /** The cluster can never accept the check-ins of this instance, because a value is invalid. */
 export class RejectedError extends Error {}

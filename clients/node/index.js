@@ -1,1 +1,1 @@
-export { CheckpointError, Member, RejectedError, SKIPPED, STOPPED, SupersededError } from './index.cjs';
+export { CheckpointError, Member, RejectedError, SupersededError } from './index.cjs';

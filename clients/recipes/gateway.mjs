@@ -20,7 +20,6 @@ server.on('upgrade', (request, socket) => {
 server.listen(port, '127.0.0.1');
 
 const member = new Member('gateway', instance);
-for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => member.leave());
 await member.run(async ({ epoch, signal }) => {
   primary = true;
   try {

@@ -1,4 +1,4 @@
-// Worker with a job that runs in one process of all hosts.
+// Worker with work that runs in one process of all hosts.
 //
 //     pm2 start pm2-worker.cjs --instances 2 --kill-timeout 15000
 'use strict';

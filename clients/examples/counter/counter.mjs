@@ -16,5 +16,4 @@ async function work(lease) {
 
 const [pool, instance] = process.argv.slice(2);
 const member = new Member(pool, instance, { leaseTtlMs: 20_000, spread: true });
-process.on('SIGTERM', () => member.leave());
 await member.run(work);

@@ -120,6 +120,11 @@ class CheckpointQueue {
     return this.#writes.length;
   }
 
+  /** @returns {boolean} whether a write has been sent, so that each check-in must carry it until its result is known */
+  get awaitsResult() {
+    return this.#writes[0]?.attempts > 0;
+  }
+
   /** @param {Write} write */
   add(write) {
     if (this.length < MAX_WAITING) this.#writes.push(write);

@@ -2,23 +2,28 @@
 'use strict';
 
 const { CheckpointQueue } = require('./checkpoints.js');
+const { Children } = require('./children.js');
+const { JobRuns } = require('./job-runs.js');
 
-/** @import { Checkpoints, StopReason } from '../index.cjs' */
+/** @import { Checkpoints, LeaseEnd, StopReason } from '../index.cjs' */
 
 /** One grant of the lease. Once it has ended it never returns. */
 class Grant {
-  returned = false; // the work has ended, or will never begin
-  /** @type {Set<{ name: string }>} */
-  calls = new Set(); // of functions with `primaryOnly` that are running
-  stopsWithCalls = false; // the work has followed a request to stop before the calls have
-  stopped = false; // the work and all calls have ended
+  returned = false; // the work has ended, or hasn't begun because it must stop
+  stopped = false; // the work, the jobs and their children have ended, and nothing starts again
+  workChildren = new Children();
+  jobChildren = new Children();
+  validFor = 0; // the longest lease that a response has given
+  distrustedUntil = -Infinity; // until then, a statement that was cut off may still run on a server
   signedToken = '';
   checkpoints = checkpointsOf({});
   writes = new CheckpointQueue();
   releases = false; // the work has ended without having been asked to
   replacedEnd = 0; // `end` before another process replaced this one; the cluster still accepts its writes
   /** @type {StopReason | null} */
-  #reason = null;
+  #reason = null; // for the work
+  /** @type {LeaseEnd} */
+  #endReason = 'LEASE_ENDED';
   #progressDeadline;
 
   /**
@@ -26,12 +31,14 @@ class Grant {
    * @param {number} begin
    * @param {number} end
    * @param {number} progressDeadline
+   * @param {(line: string) => void} warn
    */
-  constructor(epoch, begin, end, progressDeadline) {
+  constructor(epoch, begin, end, progressDeadline, warn) {
     this.epoch = epoch;
     this.begin = begin;
     this.end = end;
     this.stalls = begin + progressDeadline; // unless the work reports progress
+    this.jobs = new JobRuns(this, warn);
     this.#progressDeadline = progressDeadline;
   }
 
@@ -45,10 +52,14 @@ class Grant {
     return this.#reason !== null;
   }
 
-  /** @returns {string} what keeps this grant from having stopped */
-  get unfinished() {
-    const jobs = [...new Set([...this.calls].map((call) => `the job ${call.name}`))];
-    return [...(this.returned ? [] : ['the work']), ...jobs].join(', ');
+  /** @returns {boolean} whether news is worth a long poll. A job can still be stopped by an operator */
+  get awaitsNews() {
+    return !this.stop || this.jobs.running.size > 0;
+  }
+
+  /** @returns {boolean} */
+  get hasChildren() {
+    return this.workChildren.mayRun || this.jobChildren.mayRun;
   }
 
   /**
@@ -61,14 +72,53 @@ class Grant {
     this.#reason = this.stopReason(now) ?? reason;
   }
 
+  /** @param {number} now */
+  workReturned(now) {
+    this.releases = !this.mustStop(now);
+    this.askToStop(now, 'RELEASED');
+    this.returned = true;
+    this.stalls = Infinity;
+  }
+
+  /**
+   * Lets the work begin again, after a request to stop was taken back.
+   *
+   * @param {number} now
+   */
+  resume(now) {
+    this.#reason = null;
+    this.returned = false;
+    this.begin = now;
+    this.stalls = now + this.#progressDeadline;
+  }
+
+  /**
+   * Notes that something has thrown while it stopped, which doesn't prove that it has ended.
+   *
+   * @param {number} now
+   */
+  distrust(now) {
+    this.distrustedUntil = now + this.validFor;
+  }
+
+  /**
+   * Ends the lease before its time.
+   *
+   * @param {number} now
+   * @param {LeaseEnd} reason
+   */
+  revoke(now, reason) {
+    this.askToStop(now, reason);
+    if (now < this.end) this.#endReason = reason;
+    this.end = Math.min(this.end, now);
+  }
+
   /**
    * @param {number} now
-   * @param {boolean} restarts whether the call would begin the next round of a job whose outermost call has returned
-   * @returns {string} why a job must not call another one; empty if it may
+   * @returns {LeaseEnd | null}
    */
-  refusalOfInnerCall(now, restarts) {
-    if (now >= this.end) return `the lease of epoch ${this.epoch} has ended`;
-    return this.mustStop(now) && restarts ? 'the work must stop, and the job starts itself again' : '';
+  endReason(now) {
+    return now < this.end ? null : this.#endReason;
   }
 
   /**

@@ -19,6 +19,9 @@ const TRUSTED = Buffer.from('300c300a06082b06010505070301', 'hex');
 class Connection {
   used = new WeakSet(); // sockets that have served a request
   recallWait = MIN_RECALL_WAIT; // by the time that the socket needed to open
+  /** @type {{ base: string, options: object } | null} */
+  route = null; // of the latest request
+  tls = {}; // options of the agent
   #agent; #identity; #since;
 
   agent(url, [ca, cert, key]) {
@@ -29,10 +32,11 @@ class Connection {
     const options = { keepAlive: true, maxSockets: 1 };
     const host = url.hostname.replace(/\.$/, ''); // a last dot is for the resolver only; TLS forbids it
     const name = isIP(host) || host.startsWith('[') ? {} : { servername: host };
-    return this.#agent ??= url.protocol === 'https:'
-      // Verified even if NODE_TLS_REJECT_UNAUTHORIZED is 0.
-      ? new https.Agent({ ...options, ...name, ca: ca && anchors(ca), cert: ownFirst(cert, key), key, rejectUnauthorized: true })
-      : new http.Agent(options);
+    if (this.#agent) return this.#agent;
+    const isTls = url.protocol === 'https:';
+    // Verified even if NODE_TLS_REJECT_UNAUTHORIZED is 0.
+    this.tls = isTls ? { ...name, ca: ca && anchors(ca), cert: ownFirst(cert, key), key, rejectUnauthorized: true } : {};
+    return this.#agent = new (isTls ? https : http).Agent({ ...options, ...this.tls });
   }
 
   close() {
@@ -60,15 +64,17 @@ async function send(request, files, signal, connection = new Connection()) {
     files.tokenFile ? readToken(files.tokenFile) : files.connectionFile?.token(),
   ]);
   const body = JSON.stringify(request.body);
-  const headers = { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) };
+  const headers = { 'Content-Type': 'application/json' };
   if (token) headers.Authorization = `Bearer ${token}`;
   const local = isSocket(request.node) ? { socketPath: socketPath(request.node) } : null;
-  const url = new URL((local ? 'http://localhost' : request.node) + request.path);
+  const base = local ? 'http://localhost' : request.node, url = new URL(base + request.path);
+  const agent = connection.agent(url, [ca, cert, key]), options = { ...local, method: 'POST', headers };
+  connection.route = { base, options: { ...options, ...connection.tls } };
   return new Promise((resolve, reject) => {
     let responds = false, isRecalled = false;
     const began = performance.now(), hangUp = new AbortController();
     const call = (url.protocol === 'https:' ? https : http).request(
-      url, { ...local, method: 'POST', headers, agent: connection.agent(url, [ca, cert, key]), signal: hangUp.signal },
+      url, { ...options, agent, signal: hangUp.signal },
       (response) => {
         const { socket, statusCode } = response;
         let text = '';

@@ -1,10 +1,12 @@
 // Limits of the fields of a check-in. A value outside of them could never be accepted.
 'use strict';
 
-const { createHash } = require('./builtins.js').crypto;
+const { createHash, randomBytes } = require('./builtins.js').crypto;
+const { hostname } = require('./builtins.js').os;
 
 const MAX_TEXT = 256;
 const MAX_CAUSES = 3;
+const MAX_INSTANCE = 128;
 
 /**
  * @param {string} field
@@ -14,6 +16,25 @@ const MAX_CAUSES = 3;
 function checkName(field, name, limit) {
   const allowed = name.length <= limit && /^(?!\/)[A-Za-z0-9._:/-]+(?<!\/)$/.test(name);
   check(allowed, field, `1 to ${limit} of [A-Za-z0-9._:/-] without a slash at either end`, name);
+}
+
+/**
+ * @param {string} host
+ * @returns {string} an instance id that no other process has, and that shows its place
+ */
+function defaultInstance(host = hostname()) {
+  const suffix = `--${randomBytes(3).toString('hex')}`;
+  return host.replace(/[^A-Za-z0-9._-]/gu, '-').slice(0, MAX_INSTANCE - suffix.length) + suffix;
+}
+
+/**
+ * The body of a generator would run after the call has returned, without the lease.
+ *
+ * @param {string} field
+ * @param {unknown} value
+ */
+function checkFunction(field, value) {
+  check(typeof value === 'function' && !/Generator/.test(value.constructor.name), field, 'a function, and no generator', value);
 }
 
 /** @param {string} resource */
@@ -86,6 +107,14 @@ function textOf(value, causes = MAX_CAUSES) {
 }
 
 /**
+ * @param {unknown} error
+ * @returns {string} its name for the cluster. A message can contain a password, and all readers of the pool would see it
+ */
+function typeOf(error) {
+  return error instanceof Error ? error.constructor.name || 'Error' : typeof error;
+}
+
+/**
  * Returns a reason that a node accepts. It often is the text of an error, so it is never refused.
  *
  * @param {unknown} reason
@@ -113,4 +142,7 @@ function check(allowed, field, rule, value) {
   if (!allowed) throw new TypeError(`${field} must be ${rule}, was '${String(value).slice(0, 300)}'`);
 }
 
-module.exports = { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority, textOf };
+module.exports = {
+  check, checkedAttributes, checkFunction, checkName, checkResource, defaultInstance, MAX_INSTANCE, shortened, spreadPriority,
+  textOf, typeOf,
+};

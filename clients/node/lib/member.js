@@ -1,54 +1,37 @@
 // The public classes. index.d.cts describes them.
 'use strict';
 
-const { AsyncLocalStorage } = require('./builtins.js').asyncHooks;
 const { randomBytes } = require('./builtins.js').crypto;
 const { setTimeout: sleep } = require('./builtins.js').timers;
 const { isDeepStrictEqual } = require('./builtins.js').util;
-const { extendPath, startsNextRound } = require('./call-path.js');
-const { newWrite } = require('./checkpoints.js');
 const { leaseClock } = require('./clock.js');
 const { connectionFileOf, refuseSecrets } = require('./connection-file.js');
 const { endpoints } = require('./endpoints.js');
 const { EventLoopWatch } = require('./event-loop.js');
 const { Connection, send } = require('./http.js');
-const { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority, textOf } = require('./limits.js');
+const { sendLastRequest } = require('./last-request.js');
+const {
+  check, checkedAttributes, checkFunction, checkName, checkResource, defaultInstance, MAX_INSTANCE, shortened, spreadPriority,
+} = require('./limits.js');
 const { flush, standardError } = require('./log.js');
 const { processIdentity, ProcessWatch } = require('./process.js');
-const { stopSignal } = require('./signal.js');
+const { leaveAtShutdown } = require('./shutdown.js');
 const { defaultSite, nodesNear, withSite } = require('./site.js');
 const { standaloneNode } = require('./standalone.js');
 const { StateDirectory } = require('./state-directory.js');
 const { MembershipStateMachine } = require('./state-machine.js');
+const { Term } = require('./term.js');
 
-/** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
-/** @import { CallPath, CallState } from './call-path.js' */
-/** @typedef {InstanceType<typeof import('./grant.js').Grant>} Grant */
-/**
- * @typedef {object} JobCall of a function with primaryOnly
- * @property {string} name of the job
- * @property {CallState} state
- * @property {CallState} outermost that of the call which has begun the run
- * @property {CallPath} path
- */
-/**
- * @typedef {object} QueuedCall of a function with primaryOnly, which waits at the start
- * @property {Promise<unknown>} turn resolves when it may begin
- * @property {Promise<unknown>} end
- * @property {boolean} ended
- */
+/** @import { Attributes, Delay, JobOptions, JobRun, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
 const FIRST_RESPONSE = 10_000; // ms after the start until which anything waits for the role
-const START = 20_000; // ms after the start until which a call waits behind those that have waited for the role
-const LONG_STOP = 10_000; // ms after which a stop causes a warning
+const FORGOTTEN_RUN = 10_000; // ms after which jobs without a call of run() cause a warning
 const ROLE_CHECK = 20; // ms between two checks of the role
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
   'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess', 'stateDir', 'connectionFile',
 ];
-
-const SKIPPED = Symbol('SKIPPED'), STOPPED = Symbol('STOPPED');
 
 class SupersededError extends Error {
   name = 'SupersededError';
@@ -68,33 +51,30 @@ class Member {
   /** @type {AbortController | null} */
   #call = null; // the request that is under way
   #connection = new Connection();
-  #leaving = false;
   #started = false;
   #ended = Promise.resolve(); // when the work has stopped and the pool is left
-  /** @type {{ lease: Lease, grant: Grant } | null} */
-  #running = null; // while the work or a function with primaryOnly runs
-  /** @type {import('node:async_hooks').AsyncLocalStorage<Lease | null>} */
-  #callersLease = new AsyncLocalStorage(); // of the work that the caller is part of
-  /** @type {import('node:async_hooks').AsyncLocalStorage<JobCall>} */
-  #callersJob = new AsyncLocalStorage(); // a timer that a job has set inherits it, even after the end of the job
+  /** @type {InstanceType<typeof Term> | null} */
+  #term = null;
+  #leaving = false;
   #awaitsRoleUntil = -Infinity;
-  #queuesUntil = -Infinity;
   #eventLoop = new EventLoopWatch(this.#clock);
-  #warnedOfSkips = false;
   /** @type {InstanceType<typeof StateDirectory> | null} */
   #state = null;
   /** @type {{ error: unknown } | null} */
-  #failure = null; // of the work that has just ended
+  #failure = null; // of the work, if that ends the membership
   /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
   #listeners = new Map(); // with what each has received last
   #name; #nodes; #machine; #files; #logger; #standalone; #sentPriority; #hasDeadline; #site;
 
   /**
    * @param {string} pool
-   * @param {string} instance
-   * @param {MemberOptions} options
+   * @param {string | MemberOptions} [instanceOrOptions]
+   * @param {MemberOptions} [laterOptions]
    */
-  constructor(pool, instance, options = {}) {
+  constructor(pool, instanceOrOptions, laterOptions = {}) {
+    const hasTwoArguments = typeof instanceOrOptions === 'object' && instanceOrOptions !== null;
+    const [id, options] = hasTwoArguments ? [undefined, instanceOrOptions] : [instanceOrOptions, laterOptions];
+    const instance = id ?? defaultInstance();
     const { nodes = [], certificate, key, tokenFile, logger = standardError } = options;
     const { progressDeadlineMs = Infinity, signedTokensFor, standalone = false, leaseTtlMs, spread = false } = options;
     this.#name = `${pool}/${instance}`;
@@ -104,11 +84,9 @@ class Member {
     refuseSecrets({ nodes: hasNodes ? nodes : process.env.COORDINATOR_URLS, ca, certificate, key, tokenFile });
     const scheme = connectionFile || ca || certificate || key ? 'https' : 'http';
     this.#nodes = endpoints(connectionFile && !hasNodes ? connectionFile.urls : nodes, scheme);
-    if (!pool || !instance || !this.#nodes.length) {
-      throw new TypeError('a member needs a pool, an instance and the URL of a node');
-    }
+    if (!pool || !this.#nodes.length) throw new TypeError('a member needs a pool and the URL of a node');
     checkName('pool', String(pool), 253);
-    checkName('instance', String(instance), 128);
+    checkName('instance', String(instance), MAX_INSTANCE);
     check(typeof spread === 'boolean', 'spread', 'a boolean', spread);
     this.#sentPriority = (/** @type {number} */ priority) => (spread ? spreadPriority(pool, instance, priority) : priority);
     this.#site = defaultSite(connectionFile);
@@ -149,58 +127,30 @@ class Member {
     if (endsWithProcess && !standalone) this.#machine.processWatch = new ProcessWatch(this.#name, processIdentity(), this.#logger);
     const { stateDir } = options;
     check(stateDir === undefined || (typeof stateDir === 'string' && stateDir !== ''), 'stateDir', 'a path', stateDir);
+    if (stateDir && !id) throw new TypeError('with stateDir, a member needs an instance id that stays the same across restarts');
     if (stateDir && !standalone) {
       this.#state = new StateDirectory(stateDir, String(pool), String(instance), String(incarnation), this.#logger.warn);
     }
     this.#files = { ca, certificate, key, tokenFile, connectionFile };
     this.#standalone = standalone ? standaloneNode(String(instance)) : null;
+    this.#machine.hasRivals = !standalone;
   }
 
-  /** @returns {AsyncGenerator<Lease, void, void>} */
-  async *#leases() {
-    if (this.#started) throw new Error('a member can be used only once');
-    this.#started = true;
-    this.#awaitsRoleUntil = this.#clock() + FIRST_RESPONSE;
-    this.#queuesUntil = this.#clock() + START;
-    if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
-    else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
-    if (this.#state) this.#machine.supersedes = await this.#state.open();
-    const checkIns = this.#checkIn();
-    let loopEnded = () => {};
-    const loop = new Promise((resolve) => (loopEnded = () => resolve(0)));
-    this.#ended = Promise.all([checkIns, loop]).then(() => this.#state?.close()).then(flush);
-    try {
-      while (!this.#leaving && !this.#machine.over) {
-        await flush(); // before the work begins
-        const grant = this.#grant;
-        if (!grant) {
-          if (!this.#leaving && !this.#machine.over) await this.#pause(CHECK);
-        } else if (grant.mustStop(this.#clock())) {
-          this.#stopped(grant, false); // has ended before its work began
-        } else {
-          const { signal, refresh } = stopSignal(() => grant.stopReason(this.#clock()));
-          const lease = this.#lease(grant, signal), guard = this.#guard(grant, refresh);
-          this.#running = { lease, grant };
-          this.#awaitsRoleUntil = -Infinity;
-          try {
-            yield lease;
-          } finally {
-            this.#stopped(grant, true);
-            await guard;
-            this.#running = null;
-          }
-        }
-      }
-      if (this.#machine.over === 'superseded') throw new SupersededError();
-      if (this.#machine.over === 'rejected') throw new RejectedError(String(this.#machine.failure));
-    } finally {
-      if (!this.#machine.over) this.#logger.info(`${this.#name}: leaves the pool`);
-      this.leave();
-      if (this.#grant) this.#stopped(this.#grant, false);
-      loopEnded();
-      await this.#ended;
-      this.#callersLease.disable();
-      this.#callersJob.disable();
+  /**
+   * @param {string} name
+   * @param {string | Delay} when
+   * @param {(run: JobRun) => unknown} job
+   * @param {JobOptions} options
+   */
+  schedule(name, when, job, options = {}) {
+    if (this.#leaving || this.#machine.over) throw new Error(`the member has left its pool, so the job ${name} would never run`);
+    this.#machine.schedule(this.#clock(), name, when, job, options);
+    this.#wake();
+    if (this.#standalone && typeof when === 'string') {
+      this.#warn(`standalone: the job ${name} doesn't run, because a cron line needs a node. Start \`coordinator-server dev\``);
+    }
+    if (!this.#started && this.#machine.jobList.jobs.length === 1) {
+      setTimeout(() => this.#started || this.#leaving || this.#warn('runs no job until run() is called'), FORGOTTEN_RUN).unref();
     }
   }
 
@@ -210,113 +160,72 @@ class Member {
    * @returns {Promise<void>}
    */
   async run(work = hold, options = {}) {
-    const { retry = false } = options;
-    check(isPlainFunction(work), 'the work', 'a function, and no generator', work);
+    checkFunction('the work', work);
     if (work === hold && this.#hasDeadline) {
-      throw new TypeError('a member without work must not set progressDeadlineMs: nothing reports progress between calls');
+      throw new TypeError('a member without work must not set progressDeadlineMs: give its jobs a timeLimitMs');
     }
+    if (this.#started) throw new Error('a member can be used only once');
     this.#warnOfUnknown(options, ['retry']);
-    for await (const lease of this.#leases()) {
-      try {
-        await this.#callersLease.run(lease, work, lease);
-      } catch (error) {
-        if (lease.mustStop()) {
-          if (!isAbort(error)) this.#logger.warn(`${this.#name}: the work stopped with an error:`, error);
-          continue;
+    this.#started = true;
+    this.#awaitsRoleUntil = this.#clock() + FIRST_RESPONSE;
+    if (this.#standalone) this.#warn('standalone: there is no cluster, and every instance is primary');
+    else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
+
+    const hasLeft = leaveAtShutdown({ leave: () => void this.leave(), leaveAtExit: () => this.#leaveAtExit(work) });
+    const membership = this.#takePart(work, Boolean(options.retry)).finally(hasLeft);
+    this.#ended = membership.catch(() => {});
+    await membership;
+    if (this.#failure) throw this.#failure.error;
+    if (this.#machine.over === 'superseded') throw new SupersededError();
+    if (this.#machine.over === 'rejected') throw new RejectedError(String(this.#machine.failure));
+  }
+
+  /**
+   * Runs one term after the other, until the pool is left.
+   *
+   * @param {(lease: Lease) => Promise<unknown>} work
+   * @param {boolean} retry
+   */
+  async #takePart(work, retry) {
+    if (this.#state) this.#machine.supersedes = await this.#state.open();
+    const checkIns = this.#checkIn();
+    while (!this.#machine.over) {
+      await flush(); // before the work begins
+      if (this.#grant) await this.#runTerm(this.#grant, work, retry);
+      else if (!this.#machine.over) await this.#pause(CHECK);
+    }
+    await checkIns;
+    await this.#state?.close();
+    await flush();
+  }
+
+  /**
+   * @param {import('./term.js').Grant} grant
+   * @param {(lease: Lease) => Promise<unknown>} work
+   * @param {boolean} retry
+   */
+  async #runTerm(grant, work, retry) {
+    this.#awaitsRoleUntil = -Infinity;
+    this.#term = new Term(grant, {
+      machine: this.#machine,
+      clock: this.#clock,
+      warn: (text, ...details) => this.#warn(text, ...details),
+      wake: () => this.#wake(),
+      pause: (millis) => this.#pause(millis),
+      work,
+      onFailure: (error) => {
+        if (retry) {
+          this.#warn('the error of the work:', error);
+        } else {
+          this.#failure = { error };
+          this.leave();
         }
-        this.#failure = { error };
-        if (!retry) throw error;
-        this.#logger.warn(`${this.#name}: the error of the work:`, error);
-      }
-    }
-  }
-
-  /**
-   * @param {(lease: Lease, ...args: unknown[]) => unknown} job
-   * @returns {(...args: unknown[]) => Promise<unknown>}
-   */
-  primaryOnly(job) {
-    check(isPlainFunction(job), 'the job', 'a function, and no generator', job);
-    const wrapper = { name: nameOf(job, Member.prototype.primaryOnly) };
-    /** @type {QueuedCall} */
-    let last = { turn: Promise.resolve(), end: Promise.resolve(), ended: true };
-    /** @type {(receiver: unknown, args: unknown[]) => Promise<unknown>} */
-    const call = async (receiver, args) => {
-      if (!this.#started && !this.#warnedOfSkips) {
-        this.#warnedOfSkips = true;
-        this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
-      }
-      const run = () => this.#runJob(wrapper, (lease) => job.call(receiver, lease, ...args));
-      if (this.#caller() || !(this.#awaitsRole() || this.#holdsUp(last))) return run();
-      const previous = last, turn = previous.turn.then(() => this.#awaitTurn(previous)), result = turn.then(run);
-      const onEnd = () => (queued.ended = true);
-      /** @type {QueuedCall} */
-      const queued = { turn, end: result.then(onEnd, onEnd), ended: false };
-      last = queued;
-      return result;
-    };
-    return /** @this {unknown} */ function (...args) {
-      return call(this, args); // The job may be a method.
-    };
-  }
-
-  /** @param {QueuedCall} previous */
-  async #awaitTurn(previous) {
-    await this.waitForRole();
-    while (this.#holdsUp(previous)) await Promise.race([previous.end, sleep(ROLE_CHECK)]);
-  }
-
-  /**
-   * @param {QueuedCall} call
-   * @returns {boolean} whether the next call of its wrapper must wait for it
-   */
-  #holdsUp(call) {
-    return !call.ended && this.#clock() < this.#queuesUntil && this.#running?.lease.mustStop() === false;
-  }
-
-  /**
-   * @param {{ name: string }} wrapper
-   * @param {(lease: Lease) => unknown} job
-   * @returns {Promise<unknown>}
-   */
-  async #runJob(wrapper, job) {
-    const caller = this.#caller();
-    if (!this.#running || (!caller && this.#running.lease.mustStop())) {
-      if (this.#started) this.#machine.skippedJobs.add(this.#clock(), wrapper.name);
-      return SKIPPED;
-    }
-    const { lease, grant } = this.#running;
-    const refusal = caller
-      && grant.refusalOfInnerCall(this.#clock(), caller.outermost.ended && startsNextRound(caller.path, wrapper));
-    if (refusal) {
-      this.#logger.warn(`${this.#name}: skips a part of a job: ${refusal}`);
-      return SKIPPED;
-    }
-    const state = { ended: false };
-    const outermost = caller && (!caller.outermost.ended || lease.mustStop()) ? caller.outermost : state;
-    const call = { name: wrapper.name, state, outermost, path: extendPath(caller?.path ?? [], wrapper, state) };
-    grant.calls.add(call);
-    try {
-      return await this.#callersJob.run(call, () => this.#callersLease.run(lease, job, lease));
-    } catch (error) {
-      const subject = `${this.#name}: a job of epoch ${grant.epoch}`;
-      if (lease.mustStop() && isAbort(error)) { // Schedulers drop the result.
-        this.#logger.warn(`${subject} was cut off (${lease.stopReason()}), and no instance repeats that run: ${wrapper.name}`);
-        return STOPPED;
-      }
-      this.#logger.warn(`${subject} has failed: ${textOf(error)}`);
-      throw error;
-    } finally {
-      state.ended = true;
-      this.#machine.callEnded(this.#clock(), grant, call);
-      this.#wake();
-    }
-  }
-
-  /** @returns {JobCall | undefined} the call that the calling code is part of, unless it and its outermost call have ended */
-  #caller() {
-    const call = this.#callersJob.getStore();
-    return call?.state.ended && call.outermost.ended ? undefined : call;
+      },
+    });
+    await this.#term.run();
+    this.#term = null;
+    const block = grant.stopReason(this.#clock()) === 'LEASE_ENDED' && this.#eventLoop.blockSince(grant.end);
+    if (block) this.#warn(`the lease of epoch ${grant.epoch} wasn't renewed: ${block}`);
   }
 
   /** @returns {Promise<boolean>} */
@@ -328,18 +237,37 @@ class Member {
 
   /** @returns {boolean} whether the first lease may be about to begin */
   #awaitsRole() {
-    if (this.#running || this.#leaving || this.#machine.over) return false;
+    if (this.#leaving || this.#machine.over) return false;
     return (!this.#machine.registered || this.#grant !== null) && this.#clock() < this.#awaitsRoleUntil;
   }
 
   /** @returns {Promise<void>} */
   leave() {
+    if (this.#started && !this.#leaving && !this.#machine.over) this.#logger.info(`${this.#name}: leaves the pool`);
     this.#leaving = true;
     this.#machine.leave(this.#clock());
     this.#wake();
-    // The work must not wait for itself.
-    if (this.#running && this.#callersLease.getStore() === this.#running.lease) return Promise.resolve();
-    return this.#ended;
+    return this.#term?.ownsCaller ? Promise.resolve() : this.#ended; // work and jobs must not wait for themselves
+  }
+
+  /** @returns {Promise<void>} */
+  [Symbol.asyncDispose]() {
+    return this.leave();
+  }
+
+  /**
+   * Leaves during `process.exit()`, unless that cuts work or a job off.
+   *
+   * @param {(lease: Lease) => Promise<unknown>} work
+   */
+  #leaveAtExit(work) {
+    const now = this.#clock(), { route } = this.#connection;
+    if (!route || !this.#machine.registered) return;
+    this.#machine.leave(now);
+    if (this.#grant && work === hold) this.#machine.stopped(now, this.#grant);
+    const pending = this.#machine.inFlight ?? this.#machine.nextRequest(now);
+    const request = /** @type {{ path: string, body: object, leaves: boolean } | null} */ (pending);
+    if (request?.leaves) sendLastRequest(request, route);
   }
 
   /** @returns {Status} */
@@ -389,7 +317,15 @@ class Member {
    */
   #warnOfUnknown(options, known) {
     const unknown = Object.keys(options).filter((name) => !known.includes(name));
-    if (unknown.length) this.#logger.warn(`${this.#name}: ignores ${unknown.join(', ')}; the options are ${known.join(', ')}`);
+    if (unknown.length) this.#warn(`ignores ${unknown.join(', ')}; the options are ${known.join(', ')}`);
+  }
+
+  /**
+   * @param {string} text
+   * @param {unknown[]} details
+   */
+  #warn(text, ...details) {
+    this.#logger.warn(`${this.#name}: ${text}`, ...details);
   }
 
   /**
@@ -402,70 +338,9 @@ class Member {
     return fields;
   }
 
-  /** @returns {Grant | null} */
+  /** @returns {import('./term.js').Grant | null} */
   get #grant() {
     return this.#machine.grant;
-  }
-
-  /**
-   * @param {Grant} grant
-   * @param {AbortSignal} signal
-   * @returns {Lease}
-   */
-  #lease(grant, signal) {
-    return {
-      epoch: grant.epoch,
-      signal,
-      mustStop: () => grant.mustStop(this.#clock()),
-      stopReason: () => grant.stopReason(this.#clock()),
-      progress: () => grant.progress(this.#clock()),
-      signedToken: () => (!grant.stopped && this.#clock() < grant.end && grant.signedToken) || undefined,
-      get checkpoints() {
-        return grant.checkpoints;
-      },
-      writeCheckpoints: (values) => new Promise((resolve, reject) => {
-        this.#machine.write(this.#clock(), newWrite(grant.epoch, values, (error) => (error ? reject(error) : resolve())));
-        this.#wake();
-      }),
-    };
-  }
-
-  /**
-   * Aborts the signal when the work must stop, and applies the deadlines until it has and its writes have ended.
-   *
-   * @param {Grant} grant
-   * @param {() => void} refreshSignal
-   */
-  async #guard(grant, refreshSignal) {
-    const lasts = () => !grant.stopped || grant === this.#grant;
-    let stopBegan = Infinity, hasWarned = false;
-    while (lasts()) {
-      const now = this.#clock();
-      refreshSignal();
-      this.#machine.expire(now);
-      if (this.#call && !this.#machine.inFlight) this.#wake();
-      this.#notify();
-      if (grant.mustStop(now)) stopBegan = Math.min(stopBegan, now);
-      if (!hasWarned && !grant.stopped && now >= stopBegan + LONG_STOP) {
-        hasWarned = true;
-        this.#logger.warn(`${this.#name}: epoch ${grant.epoch} has had to stop for 10 s, but waits for ${grant.unfinished}`);
-      }
-      const deadlines = [grant.end, grant.stalls].filter((deadline) => deadline > now);
-      if (lasts()) await this.#pause(Math.min(...deadlines) - now);
-    }
-    refreshSignal();
-    const block = grant.stopReason(this.#clock()) === 'LEASE_ENDED' && this.#eventLoop.blockSince(grant.end);
-    if (block) this.#logger.warn(`${this.#name}: the lease of epoch ${grant.epoch} wasn't renewed: ${block}`);
-  }
-
-  /**
-   * @param {Grant} grant
-   * @param {boolean} began whether its work has run
-   */
-  #stopped(grant, began) {
-    this.#machine.stopped(this.#clock(), grant, this.#failure, began);
-    this.#failure = null;
-    this.#wake();
   }
 
   #wake() {
@@ -485,7 +360,7 @@ class Member {
         try {
           await listener(primary);
         } catch (error) {
-          this.#logger.warn(`${this.#name}: a listener has failed:`, error);
+          this.#warn('a listener has failed:', error);
         }
       });
     }
@@ -503,7 +378,7 @@ class Member {
       const now = this.#clock();
       const request = /** @type {{ body: Record<string, unknown>, timeout: number } | null} */ (this.#machine.nextRequest(now));
       if (!request) {
-        await this.#pause(this.#machine.due > now ? this.#machine.due - now : CHECK);
+        if (!this.#machine.over) await this.#pause(this.#machine.due > now ? this.#machine.due - now : CHECK);
         continue;
       }
       const call = this.#call = new AbortController();
@@ -519,30 +394,13 @@ class Member {
       if (this.#machine.registered && this.#machine.supersedes.splice(0).length) this.#state?.forgetEarlierIncarnations();
       this.#wake();
     }
+    this.#wake();
     this.#eventLoop.stop();
     this.#connection.close();
   }
 }
 
-/** @type {(lease: Lease) => Promise<unknown>} the work of a member that has only functions with primaryOnly */
+/** @type {(lease: Lease) => Promise<unknown>} the work of a member that has only jobs */
 const hold = async ({ signal }) => signal.aborted || new Promise((resolve) => signal.addEventListener('abort', resolve));
 
-/** @type {(value: unknown) => boolean} the body of a generator would run after the call has returned, without the lease */
-const isPlainFunction = (value) => typeof value === 'function' && !/Generator/.test(value.constructor.name);
-
-/**
- * @param {Function} job
- * @param {Function} wrap the method that is wrapping it
- * @returns {string} the name of the job, or the place where it is wrapped
- */
-function nameOf(job, wrap) {
-  if (job.name) return job.name;
-  const trace = { stack: '' };
-  Error.captureStackTrace(trace, wrap);
-  return String(trace.stack).split('\n')[1]?.trim() ?? 'without a name';
-}
-
-/** @type {(error: unknown) => boolean} */
-const isAbort = (error) => /** @type {Error | undefined} */ (error)?.name === 'AbortError';
-
-module.exports = { Member, RejectedError, SKIPPED, STOPPED, SupersededError };
+module.exports = { Member, RejectedError, SupersededError };

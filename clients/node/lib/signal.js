@@ -1,13 +1,11 @@
 // The signal that tells work to stop, and why.
 'use strict';
 
-/** @import { StopReason } from '../index.cjs' */
-
 /**
  * Returns a signal, and a function that aborts it if there is a reason. The signal also calls that function when it is
  * read: after the event loop was blocked or the process suspended, work often continues before any timer fires.
  *
- * @param {() => StopReason | null} stopReason
+ * @param {() => string | null} stopReason
  * @returns {{ signal: AbortSignal, refresh: () => void }}
  */
 function stopSignal(stopReason) {
@@ -32,4 +30,13 @@ function stopSignal(stopReason) {
   return { signal, refresh };
 }
 
-module.exports = { stopSignal };
+/**
+ * @param {unknown} error
+ * @returns {boolean} whether it only reports an abort: as Node.js does, wrapped in another error, or as axios does
+ */
+function isAbort(error) {
+  const { name, cause, code } = Object(error);
+  return name === 'AbortError' || cause?.name === 'AbortError' || code === 'ERR_CANCELED';
+}
+
+module.exports = { isAbort, stopSignal };

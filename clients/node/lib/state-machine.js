@@ -7,9 +7,9 @@
 const { tooLate } = require('./checkpoints.js');
 const { isSocket } = require('./endpoints.js');
 const { checkpointsOf, Grant } = require('./grant.js');
-const { shortened, textOf } = require('./limits.js');
+const { JobList } = require('./job-list.js');
+const { shortened, textOf, typeOf } = require('./limits.js');
 const { Patience } = require('./patience.js');
-const { SkippedJobs } = require('./skipped-jobs.js');
 
 const MAX_TIMEOUT = 20_000; // for a request; a node may delay its response for most of it, until something changes
 const MAX_LEASE = 86_400_000;
@@ -40,7 +40,7 @@ class ConnectionClosedError extends Error {}
  * Call nextRequest() when `due`, and report what became of each request. Report the end of the work with stopped().
  */
 class MembershipStateMachine {
-  grant = null; // kept until its work has stopped and its writes have ended
+  grant = null; // kept until its work and jobs have stopped and its writes have ended
   inFlight = null; // replaced when a later report voids its response
   due = 0;
   over = ''; // 'left', 'superseded' or 'rejected'
@@ -50,7 +50,8 @@ class MembershipStateMachine {
   supersedes = []; // earlier runs that are certainly dead; set before the first request
   /** @type {import('./process.js').ProcessWatch | null} */
   processWatch = null;
-  skippedJobs = new SkippedJobs();
+  jobList = new JobList();
+  hasRivals = true; // false without a cluster, where no lease needs to expire
   /** @type {{ epoch: string, reason: string } | null} */
   #workFailure = null; // for a leave, until a node has confirmed the release
   #seq = 0;
@@ -59,6 +60,10 @@ class MembershipStateMachine {
   #known = false; // whether it is known that no lease is held
   #released = 0; // epoch that was given up, until a node has confirmed it
   #highest = 0; // highest epoch that has been held
+  #warnedOfRegression = false; // since the highest epoch
+  #silentUntil = 0; // while a lease that must not be released expires
+  #rejection = null; // of a job that was scheduled after the first response
+  #askedLast = false; // questions about jobs and writes of checkpoints take turns
   #failures = 0;
   #leaving = false;
   #superseded = false;
@@ -103,12 +108,15 @@ class MembershipStateMachine {
     this.expire(now);
     const grant = this.grant;
     if (this.over || this.inFlight || now < this.due || (grant && now >= grant.end && !grant.writes.length)) return null;
+    if (!grant && now < this.#silentUntil) return null;
     this.#seq++; // for every attempt, also a retry
     const body = { ...this.#identity, seq: String(this.#seq) };
     const leaves = this.#leaving && !grant;
     let verb = leaves ? ':leave' : ':checkIn', timeout = MAX_TIMEOUT, wait = 0;
     if (leaves) timeout = this.#nodes.length > 1 ? LEAVE_TIMEOUT : LEAVE_PATIENCE;
-    const prompt = this.#prompt || leaves || grant?.writes.length;
+    const asks = grant && !grant.stopped && grant.jobs.hasQuestion(now)
+      && (!grant.writes.length || (!this.#askedLast && !grant.writes.awaitsResult));
+    const prompt = this.#prompt || leaves || asks || grant?.writes.length;
     const returns = this.#returning && !prompt && !this.#leaving, node = returns ? this.#first : this.#nodes[0];
     if (returns) timeout = Math.min(RETURN_TIMEOUT, Math.floor(this.#interval / 4));
     if (leaves) {
@@ -120,16 +128,20 @@ class MembershipStateMachine {
       if (this.#nonce !== null) body.nonce = this.#nonce;
       if (this.supersedes.length && !this.registered) body.supersedes = this.supersedes;
       this.processWatch?.attachTo(body, node);
+      this.jobList.attachTo(body);
       if (grant) {
         body.holdingEpoch = String(grant.epoch);
-        grant.writes.attachTo(body);
+        body.work = grant.jobs.workReport;
+        if (asks) body.planJobs = grant.jobs.ask(now);
+        else grant.writes.attachTo(body);
+        this.#askedLast = asks;
         timeout = Math.min(timeout, (grant.writesEnd - now) / 2); // leaves time to try another node
       } else if (this.#released) {
         Object.assign(body, { holdingEpoch: String(this.#released), release: true });
       } else if (this.#known) {
         body.holdingEpoch = '0';
       }
-      const longPoll = Boolean(body.holdingEpoch && !prompt && !returns && !grant?.stop);
+      const longPoll = Boolean(body.holdingEpoch && !prompt && !returns && (!grant || grant.awaitsNews));
       timeout = Math.min(timeout, this.#patience.timeout(longPoll, this.#failures));
       if (longPoll) {
         // A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
@@ -149,6 +161,12 @@ class MembershipStateMachine {
     if (request !== this.inFlight) return;
     if (request.leaves && !TRANSIENT.includes(status)) { // also if it is rejected
       this.#left();
+    } else if (status === 400 && this.#response && !this.#rejection && text.includes('job_report.jobs[')) {
+      this.#rejection = message(text);
+      this.#logger.warn(`${this.#name}: the cluster can never accept a job: ${this.#rejection}`);
+      this.jobList.dropUnaccepted();
+      this.#repeat(now);
+      this.leave(now);
     } else if (status === 400 && request.body.checkpointWrite && text.includes('"STALE_SEQUENCE"')) {
       // A proxy may have sent the request twice, and the first copy was applied.
       this.#retry(now, `${status}: ${message(text)}`, status, 0);
@@ -208,31 +226,44 @@ class MembershipStateMachine {
     this.expire(now);
     if (grant.returned) return;
     const asked = grant.mustStop(now);
-    grant.askToStop(now, 'RELEASED');
-    grant.returned = true;
-    grant.releases = !asked;
-    grant.stopsWithCalls = asked && !failure && grant.calls.size > 0;
-    if (began && !grant.stopsWithCalls) this.#workEnded(now, grant, asked, failure);
-    this.#giveUp(now, grant);
+    grant.workReturned(now);
+    if (asked && failure) grant.distrust(now);
+    if (began) this.#workEnded(now, grant, asked, failure);
+    this.expire(now, grant);
   }
 
-  /** One of the `calls` of this grant has returned. */
-  callEnded(now, grant, call) {
-    this.expire(now);
-    grant.calls.delete(call);
-    if (grant.stopsWithCalls && !grant.calls.size) this.#workEnded(now, grant, true, null);
-    this.#giveUp(now, grant);
-  }
-
-  /** Ends the grant if neither its work nor a call runs any more. */
-  #giveUp(now, grant) {
-    grant.stopped = grant.returned && !grant.calls.size;
-    if (grant.stopped && grant === this.grant) {
-      if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
-      grant.end = Math.min(grant.end, now + LEAVE_PATIENCE); // for writes that still wait
-      grant.replacedEnd = Math.min(grant.replacedEnd, now + LEAVE_PATIENCE);
-      this.expire(now);
+  /** Decides whether the work of this grant must stop or begin again, and whether the grant has ended. */
+  #direct(now, grant) {
+    const closes = this.#leaving || this.#reason !== null || grant.releases || now >= grant.end;
+    grant.jobs.advance(now, closes);
+    if (grant.jobs.stepsDown) grant.askToStop(now, 'STEP_DOWN');
+    if (!grant.returned) return;
+    if (!closes && !grant.jobs.stepsDown) {
+      if (!grant.workChildren.mayRun) grant.resume(now);
+    } else if (grant.jobs.allowsRelease(now) && !grant.hasChildren) {
+      this.#giveUp(now, grant);
     }
+  }
+
+  #giveUp(now, grant) {
+    grant.stopped = true;
+    const unreported = grant.jobs.unreported.join(', ');
+    if (unreported) this.#logger.warn(`${this.#name}: the end of these jobs isn't recorded, so they count as interrupted: ${unreported}`);
+    if (grant !== this.grant) return;
+    if (this.hasRivals && now < Math.min(grant.distrustedUntil, grant.writesEnd)) {
+      this.#silentUntil = grant.distrustedUntil;
+      this.#logger.warn(`${this.#name}: lets the lease of epoch ${grant.epoch} expire, because the work or a job has thrown `
+        + 'while it stopped. What it has begun may still run');
+    }
+    if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
+    grant.end = Math.min(grant.end, now + LEAVE_PATIENCE); // for writes that still wait
+    grant.replacedEnd = Math.min(grant.replacedEnd, now + LEAVE_PATIENCE);
+  }
+
+  /** Adds a job, or throws if it is invalid. */
+  schedule(now, name, when, body, options) {
+    this.jobList.add(name, when, body, options);
+    if (this.#seq) this.#reportSoon(now);
   }
 
   /** Sends a write of checkpoints after the earlier ones, if its epoch is held. */
@@ -269,7 +300,7 @@ class MembershipStateMachine {
     let role = response ? 'STANDBY' : 'UNKNOWN', primary = response?.primary ?? null;
     const ended = this.over || this.#superseded;
     if (ended) role = this.#superseded ? 'SUPERSEDED' : 'CLOSED';
-    else if (holds) role = this.grant.mustStop(now) ? 'DRAINING' : 'PRIMARY';
+    else if (holds) role = this.grant.mustStop(now) || this.grant.jobs.isDraining ? 'DRAINING' : 'PRIMARY';
     else if (response?.role === 'ROLE_UNELECTABLE') role = 'UNELECTABLE';
     if (ended || (primary?.epoch === this.#highest && !holds)) primary = null; // its own lease, which has ended
     return {
@@ -292,7 +323,9 @@ class MembershipStateMachine {
   }
 
   #left() {
-    this.over = this.#superseded ? 'superseded' : 'left';
+    if (this.#superseded) this.over = 'superseded';
+    else this.over = this.#rejection ? 'rejected' : 'left';
+    this.failure = this.#rejection ?? this.failure;
     this.inFlight = null;
   }
 
@@ -327,12 +360,28 @@ class MembershipStateMachine {
     return this.#unelectable ?? this.#unfit;
   }
 
-  /** Applies the deadlines that have passed. Call it regularly, also while a request is under way. */
-  expire(now) {
+  /**
+   * Applies the deadlines that have passed. Call it regularly, also while a request is under way.
+   *
+   * @param {InstanceType<typeof Grant> | null} earlier a grant that may still be stopping, although a later one has replaced it
+   */
+  expire(now, earlier = null) {
     const grant = this.grant;
+    if (earlier && earlier !== grant && !earlier.stopped) this.#direct(now, earlier);
     if (grant && now >= grant.end && !grant.stop) {
       this.#logger.warn(`${this.#name}: the lease has ended`);
       grant.askToStop(now, 'LEASE_ENDED');
+    }
+    if (grant && now >= grant.stalls && now < grant.end && !this.#unfit) {
+      grant.askToStop(now, 'NO_PROGRESS');
+      this.#unfit = `the work has made no progress for ${this.#progressDeadline / 1000} s`;
+      this.#reportSoon(now);
+      this.#logger.warn(`${this.#name}: ${this.#unfit}, and must stop`);
+    }
+    if (grant && !grant.stopped) this.#direct(now, grant);
+    if (grant && !grant.stopped && grant.jobs.hasQuestion(now)) {
+      if (this.inFlight?.wait) this.#sendNow(now);
+      else if (!this.#failures) this.due = Math.min(this.due, now);
     }
     if (grant && now >= grant.writesEnd) grant.writes.leaseEnded();
     if (grant?.stopped && !grant.writes.length) {
@@ -341,12 +390,7 @@ class MembershipStateMachine {
       this.#known = true;
       this.#sendNow(now);
     }
-    if (grant && now >= grant.stalls && now < grant.end && !this.#unfit && !grant.stopped) {
-      grant.askToStop(now, 'NO_PROGRESS');
-      this.#unfit = `the work has made no progress for ${this.#progressDeadline / 1000} s`;
-      this.#reportSoon(now);
-      this.#logger.warn(`${this.#name}: ${this.#unfit}, and must stop`);
-    }
+    if (!this.grant && this.#leaving && now < this.#silentUntil) this.#left(); // a request to leave would release the lease
     if (now >= this.#fitAt && !this.#workFailure) {
       this.#unfit = null;
       this.#fitAt = Infinity;
@@ -356,7 +400,7 @@ class MembershipStateMachine {
   }
 
   /** After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time. */
-  #workEnded(now, { epoch, begin, calls }, asked, failure) {
+  #workEnded(now, { epoch, begin, jobs }, asked, failure) {
     const lasted = now - begin;
     const how = failure ? 'has failed' : asked ? 'has stopped' : 'has ended';
     const end = `the work of epoch ${epoch} ${how} after ${(lasted / 1000).toFixed(1)} s`;
@@ -370,7 +414,7 @@ class MembershipStateMachine {
       if (failure) this.#workFailure = { epoch: String(epoch), reason: this.#unfit };
       if (this.#rests > 1) line += `; unelectable for ${rest / 1000} s. The lease is held only while the work runs`;
     }
-    if (calls.size) line += '; its jobs still run';
+    if (jobs.running.size) line += '; its jobs still run';
     this.#logger[failure || (rests && this.#rests > 1) ? 'warn' : 'info'](`${this.#name}: ${line}`);
   }
 
@@ -395,8 +439,7 @@ class MembershipStateMachine {
   }
 
   #end(now, reason = 'EPOCH_ENDED') {
-    this.grant?.askToStop(now, reason);
-    if (this.grant) this.grant.end = Math.min(this.grant.end, now);
+    this.grant?.revoke(now, reason);
     if (this.grant && now >= this.grant.writesEnd) this.grant.writes.leaseEnded();
   }
 
@@ -428,7 +471,7 @@ class MembershipStateMachine {
     }
     this.#clusterIsFull = Boolean(response.budgetNotice);
     if (!this.grant?.releases) this.#workFailure = null;
-    if (response.primary && !response.epoch) this.skippedJobs.primarySeen = now;
+    this.jobList.answered(request.body.jobReport, response.jobReportRevision);
     if (!challenged && ACCEPTED.includes(response.role)) {
       this.registered = true;
       this.processWatch?.answered(request.node, response.processWatch);
@@ -487,44 +530,61 @@ class MembershipStateMachine {
     }
   }
 
-  #applyPrimary(now, request, { role, epoch, valid, signedToken, checkpoints }) {
+  #applyPrimary(now, request, response) {
+    const { role, epoch, valid, signedToken, checkpoints } = response;
     const draining = role === 'ROLE_DRAINING', end = request.sent + valid, grant = this.grant;
     if (grant?.epoch === epoch) {
-      if (now < grant.end && !grant.stopped) grant.end = Math.max(grant.end, end);
-      if (draining) grant.askToStop(now, 'STEP_DOWN');
+      if (now < grant.end && !grant.stopped) {
+        grant.end = Math.max(grant.end, end);
+        grant.jobs.answered(now, request.body.planJobs, response);
+        this.#direct(now, grant);
+        // A cordoned primary is renewed only while it names a job.
+        this.#prompt ||= Boolean(grant.jobs.workReport?.awaitedJob) && !request.body.work?.awaitedJob;
+      }
     } else if (epoch <= this.#highest || draining || this.#leaving || this.#reason !== null) {
       // It has ended here, or ends before it begins.
       if (epoch > this.#highest) this.#end(now);
+      if (epoch && epoch < this.#highest) this.#warnOfRegression(epoch);
       this.#known = true;
       this.#highest = Math.max(this.#highest, epoch);
       if (request.body.holdingEpoch !== '0') this.due = now;
     } else if (now < end) {
       this.#end(now); // the work of an older grant may still be stopping
       this.#highest = epoch;
-      this.grant = new Grant(epoch, now, end, this.#progressDeadline);
+      this.#warnedOfRegression = false;
+      this.grant = new Grant(epoch, now, end, this.#progressDeadline, (line) => this.#logger.warn(`${this.#name}: ${line}`));
+      this.grant.jobs.answered(now, undefined, response);
       if (!checkpoints) {
         this.grant.checkpoints = checkpointsOf({ mayBeOld: true });
         this.#logger.warn(`${this.#name}: the agent or node at ${request.node} has delivered no checkpoints. Upgrade it first`);
-      }
-      const jobs = this.skippedJobs.takeUnattended(valid).join(', ');
-      if (jobs) {
-        this.#logger.warn(`${this.#name}: runs may be lost: this instance has skipped these jobs while no primary may have worked: ${jobs}`);
       }
     } else if (valid) {
       this.due = now + MIN_PAUSE; // the response came too late
     }
     if (this.grant?.epoch === epoch) {
+      this.grant.validFor = Math.max(this.grant.validFor, valid);
       this.grant.signedToken = signedToken || this.grant.signedToken;
       this.grant.checkpoints = checkpoints ?? this.grant.checkpoints;
       this.#renewBy = this.due;
       const wait = Math.min(this.#maxWait, this.#interval / 2);
       // The next renewal is a long poll that ends when the interval does.
-      if (wait >= MIN_WAIT && !this.grant.stop) {
+      if (wait >= MIN_WAIT && this.grant.awaitsNews) {
         this.due -= wait;
         // Only a request that is under way notices a restart of the agent, which ends its watch.
         if (this.processWatch?.watching) this.due = Math.min(this.due, Math.max(now, request.sent + STANDBY_PAUSE));
+        // Questions keep ending the long poll, and without one an operator's request would arrive late.
+        const gap = request.wait ? STANDBY_PAUSE : MIN_PAUSE;
+        if (this.jobList.jobs.length) this.due = Math.min(this.due, Math.max(now, request.sent + gap));
       }
     }
+  }
+
+  #warnOfRegression(epoch) {
+    if (this.#warnedOfRegression) return;
+    this.#warnedOfRegression = true;
+    this.#logger.warn(`${this.#name}: starts no work in epoch ${epoch}, because it has had epoch ${this.#highest} already. `
+      + 'The cluster has probably been installed again without its data. Restore a backup, or restart this process and reset '
+      + 'the epochs that your resources remember');
   }
 
   /** Selects the next node. */
@@ -559,14 +619,6 @@ class MembershipStateMachine {
   }
 }
 
-/**
- * @param {unknown} error
- * @returns {string} its name for the cluster. A message can contain a password, and all readers of the pool would see it
- */
-function typeOf(error) {
-  return error instanceof Error ? error.constructor.name : typeof error;
-}
-
 /** Reads the response to a check-in. Values out of range never grant a lease. */
 function parse(text) {
   const body = JSON.parse(text);
@@ -593,6 +645,9 @@ function parse(text) {
     writeOutcome: String(body.checkpointWrite?.outcome ?? '').replace('CHECKPOINT_OUTCOME_', ''),
     writeMessage: String(body.checkpointWrite?.message ?? ''),
     processWatch: body.processWatch,
+    jobPlan: body.jobPlan,
+    jobRequests: body.jobRequests,
+    jobReportRevision: Number(body.jobReportRevision ?? 0),
     notice: String(body.leaseTtlNotice ?? ''),
     budgetNotice: String(body.budgetNotice ?? ''),
   };

@@ -5,21 +5,16 @@ import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CheckpointError, Member, RejectedError, SKIPPED, STOPPED, SupersededError } from 'coordinator-client';
+import { CheckpointError, Member, RejectedError, SupersededError } from 'coordinator-client';
 import { leaseClock } from '../lib/clock.js';
+import { defaultInstance } from '../lib/limits.js';
+import { until } from './support.js';
 
 /** @import { Lease, MemberOptions, Primary } from 'coordinator-client' */
 /** @import { TestContext } from 'node:test' */
 
 const nodes = process.env.TEST_NODE_URL;
 const cluster = { skip: !nodes && 'needs a node' };
-
-/** @param {() => unknown} condition */
-async function until(condition) {
-  for (const ends = performance.now() + 30_000; !condition(); await sleep(10)) {
-    assert(performance.now() < ends, `not in time: ${condition}`);
-  }
-}
 
 /** @param {Lease} lease */
 const idle = ({ signal }) => sleep(120_000, undefined, { signal });
@@ -47,7 +42,7 @@ function start(t, pool, instance, options, work = idle) {
 }
 
 test('require and import give the same classes', () => {
-  const classes = { CheckpointError, Member, RejectedError, SKIPPED, STOPPED, SupersededError };
+  const classes = { CheckpointError, Member, RejectedError, SupersededError };
   assert.deepEqual(createRequire(import.meta.url)('coordinator-client'), classes);
 });
 
@@ -79,14 +74,17 @@ test('an invalid lease or spread fails at once', () => {
 });
 
 test('a standalone instance is primary whenever it is electable', async (t) => {
+  const micros = Date.now() * 1000;
   const { member, logs } = start(t, 'billing', 'a', { standalone: true, address: 'here' });
   await until(() => member.status.role === 'PRIMARY');
-  assert.deepEqual(member.primary, { instance: 'a', epoch: 1, address: 'here', labels: {} });
+  const epoch = Number(member.primary?.epoch);
+  assert(epoch > micros && epoch <= Date.now() * 1000 + 1, 'epochs begin at the wall clock');
+  assert.deepEqual(member.primary, { instance: 'a', epoch, address: 'here', labels: {} });
   member.unelectable(`disk\nfull${'!'.repeat(300)}`);
   await until(() => member.status.role === 'UNELECTABLE');
   assert.equal(member.status.unelectableReason, `disk full${'!'.repeat(247)}`);
   member.electable();
-  await until(() => member.primary?.epoch === 2);
+  await until(() => member.primary?.epoch === epoch + 1);
   await logs('there is no cluster');
 });
 
@@ -114,6 +112,17 @@ test('values that no node accepts fail at once', () => {
   for (const options of invalid) assert.throws(() => new Member('shop', 'a', options), /^TypeError: .* must be /);
 });
 
+test('the instance id is optional, except with a state directory', async () => {
+  assert.match(defaultInstance('web 1.example'), /^web-1\.example--[0-9a-f]{6}$/);
+  assert.equal(defaultInstance('x'.repeat(200)).length, 128);
+  assert.throws(() => new Member('shop', { stateDir: 'state' }), /with stateDir, a member needs an instance id/);
+  assert.throws(() => new Member('shop', ''), /instance must be 1 to/);
+  await using member = new Member('shop', { standalone: true, logger: { info() {}, warn() {} } });
+  void member.run();
+  await member.waitForRole();
+  assert.match(String(member.primary?.instance), /.--[0-9a-f]{6}$/);
+});
+
 test('a pause between two readings of the clocks counts once', () => {
   let now = 0, pause = 0;
   const clock = leaseClock(() => now, () => (now += pause));
@@ -129,7 +138,7 @@ test('the log reaches a process manager that has replaced process.stderr.write',
     const member = new (require('./index.cjs').Member)('shop', 'a', { standalone: true });
     member.run(async () => member.leave());`;
   const output = execFileSync(process.execPath, ['-e', program], { cwd: new URL('..', import.meta.url), timeout: 30_000 });
-  assert.match(String(output), /PRIMARY \(GRANTED\)[^]*the work of epoch 1 has stopped/);
+  assert.match(String(output), /PRIMARY \(GRANTED\)[^]*the work of epoch \d+ has stopped/);
 });
 
 test('a standby follows the primary, and replaces an unelectable one', cluster, async (t) => {
