@@ -239,6 +239,17 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <!-- Removed in 3.0.0. -->
+            <excludes combine.children="append">
+              <exclude>dev.coordinator.client.AsyncPrimaryJob</exclude>
+              <exclude>dev.coordinator.client.Membership#runIfPrimary(dev.coordinator.client.PrimaryTask)</exclude>
+              <exclude>dev.coordinator.client.Membership#startIfPrimary(dev.coordinator.client.AsyncPrimaryJob)</exclude>
+              <exclude>dev.coordinator.client.Membership#primaryOnly(dev.coordinator.client.PrimaryTask)</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -32,7 +32,6 @@ public final class DemoInstance implements PrimaryListener {
         String pool = args[0];
         String id = args[1];
         Coordinator coordinator = Coordinator.connect(args[2].split(","));
-        Runtime.getRuntime().addShutdownHook(new Thread(coordinator::close)); // SIGTERM releases the lease.
 
         DemoInstance instance = new DemoInstance();
         Member member = Member.of(pool, id).address("process-of-" + id).endsWithProcess(true);

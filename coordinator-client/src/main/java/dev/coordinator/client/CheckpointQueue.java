@@ -29,8 +29,24 @@ final class CheckpointQueue {
     /** A check-in was rejected with its write. The lease is renewed before the next write can cause that again. */
     private boolean renewsFirst;
 
-    /** @param result completed by the receiver of {@link Effect.WriteEnded} */
-    record PendingWrite(Epoch epoch, Map<String, String> values, CompletableFuture<Void> result) {}
+    /**
+     * @param result completed by the receiver of {@link Effect.WriteEnded}
+     * @param recordsReader present if this only reads the records of jobs, which takes turns with the writes
+     */
+    record PendingWrite(
+            Epoch epoch,
+            Map<String, String> values,
+            CompletableFuture<Void> result,
+            Optional<Consumer<Map<String, String>>> recordsReader) {
+
+        PendingWrite(Epoch epoch, Map<String, String> values, CompletableFuture<Void> result) {
+            this(epoch, values, result, Optional.empty());
+        }
+
+        static PendingWrite readOfRecords(Epoch epoch, Consumer<Map<String, String>> reader) {
+            return new PendingWrite(epoch, Map.of(), new CompletableFuture<>(), Optional.of(reader));
+        }
+    }
 
     CheckpointQueue(Consumer<Effect> effects) {
         this.effects = effects;
@@ -73,7 +89,10 @@ final class CheckpointQueue {
     void responseReceived(CheckInResponse response) {
         renewsFirst = false;
         if (isCarriedBy(response.getSeq())) {
-            Optional<CheckpointException> failure = failure(response);
+            Optional<CheckpointException> failure = writes.element()
+                    .recordsReader()
+                    .map(reader -> read(response, reader))
+                    .orElseGet(() -> failure(response));
             // After a rejection, a later attempt that is under way may still succeed.
             if (failure.isEmpty() || response.getSeq() == latestSeq) {
                 endFirst(failure);
@@ -102,6 +121,17 @@ final class CheckpointQueue {
 
     void fail(PendingWrite write, CheckpointException failure) {
         effects.accept(new Effect.WriteEnded(write, Optional.of(failure)));
+    }
+
+    private static Optional<CheckpointException> read(CheckInResponse response, Consumer<Map<String, String>> reader) {
+        if (!response.hasJobPlan()) {
+            return failure(Reason.REJECTED, "the node or agent has ignored the request for the records. Upgrade it");
+        }
+        if (!response.getJobPlan().getProblem().isEmpty()) {
+            return failure(Reason.REJECTED, response.getJobPlan().getProblem());
+        }
+        reader.accept(response.getJobPlan().getRecordsMap());
+        return Optional.empty();
     }
 
     private Optional<CheckpointException> failure(CheckInResponse response) {

@@ -1,6 +1,8 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.EventLoop;
+import dev.coordinator.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -32,8 +34,8 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>The client uses one stream to one node, and switches to another node when responses stop. It retries until it is
- * closed. All its threads are daemon threads, so it never keeps the process alive, and listeners are never called on a
- * network thread. Thread-safe.
+ * closed. A shutdown hook closes it. It keeps the process alive only while it has a scheduled job, and listeners are never
+ * called on a network thread. Thread-safe.
  */
 public final class Coordinator implements AutoCloseable {
 
@@ -55,6 +57,7 @@ public final class Coordinator implements AutoCloseable {
     private final ConnectionManager connectionManager;
     private final ExecutorService callbackThreads = newCallbackThreads();
     private final DefaultMembership.ClientContext clientContext;
+    private volatile Optional<Thread> shutdownHook = Optional.empty();
     private boolean closed;
 
     Coordinator(CoordinatorBuilder settings, ClientSites sites, EventLoop eventLoop, Random random) {
@@ -63,6 +66,7 @@ public final class Coordinator implements AutoCloseable {
         Executor callbacks = settings.callbacks().orElse(callbackThreads);
         this.clientContext = new DefaultMembership.ClientContext(
                 settings.clock(),
+                settings.time(),
                 settings.host(),
                 sites,
                 eventLoop,
@@ -71,6 +75,7 @@ public final class Coordinator implements AutoCloseable {
                 callbacks,
                 settings.simulatedCallbacks().orElse(this::runOnOwnThread),
                 settings.taskThreads(),
+                settings.jobThreads(),
                 settings.closeTimeout(),
                 this::forget);
     }
@@ -90,12 +95,14 @@ public final class Coordinator implements AutoCloseable {
 
     /**
      * Returns a client without a cluster, for development: <b>every instance is primary</b> while it is electable.
-     * Epochs begin at 1, and there are no signed tokens.
+     * Epochs begin at the wall clock in microseconds, and there are no signed tokens.
      */
     public static Coordinator standalone() {
         new BackgroundLog(Coordinator.class)
                 .log(Level.WARNING, "standalone: there is no cluster, and every instance is primary");
-        return CoordinatorBuilder.standalone().connect();
+        return ClientTime.standaloneBuilderWithRisingEpochs(Time.system())
+                .closeAtExit(true)
+                .connect();
     }
 
     /**
@@ -260,7 +267,22 @@ public final class Coordinator implements AutoCloseable {
         }
     }
 
+    void closeAtExit() {
+        Thread hook = Thread.ofPlatform().name("coordinator-shutdown").unstarted(this::close);
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+            shutdownHook = Optional.of(hook);
+        } catch (IllegalStateException exiting) {
+            // A hook of the application has created this client, and must close it.
+        }
+    }
+
     private void shutdown() {
+        try {
+            shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
+        } catch (IllegalStateException exiting) {
+            // The hook runs already.
+        }
         eventLoop.execute(connectionManager::close);
         eventLoop.shutdown();
         callbackThreads.shutdown();

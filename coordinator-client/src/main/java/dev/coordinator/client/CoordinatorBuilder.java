@@ -33,6 +33,7 @@ public final class CoordinatorBuilder {
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
     private Optional<ClientToken> token = Optional.empty();
     private Optional<ConnectionFile> sitesFile = Optional.empty();
+    private boolean closesAtExit = true;
     private Time time = Time.system();
     private Optional<SimulationContext> simulated = Optional.empty();
     private Optional<SimulatedClient.Network> network = Optional.empty();
@@ -75,11 +76,19 @@ public final class CoordinatorBuilder {
      * left. If the application needs longer, its lease isn't released but expires. The range is 1 ms to 1 h, and the
      * default is 10 s.
      *
-     * <p>A job of {@link Membership#runIfPrimary} is interrupted after this time. Closing then waits for the same time
-     * again, but for 5 s at most, so that the job can clean up. The lease is released if it then returns normally.
+     * <p>It begins when the scheduled jobs that are running have finished.
      */
     public CoordinatorBuilder closeTimeout(Duration timeout) {
         this.closeTimeout = requireInRange("closeTimeout", timeout, Duration.ofMillis(1));
+        return this;
+    }
+
+    /**
+     * Sets whether a shutdown hook closes the client, which releases its leases. That is the default. Java runs all hooks at
+     * the same time, so turn it off if your own hook must stop something before it calls {@link Coordinator#close}.
+     */
+    public CoordinatorBuilder closeAtExit(boolean closes) {
+        this.closesAtExit = closes;
         return this;
     }
 
@@ -110,8 +119,8 @@ public final class CoordinatorBuilder {
         return this;
     }
 
-    static CoordinatorBuilder standalone() {
-        return new CoordinatorBuilder(Endpoint.parseAll("standalone")).network(new StandaloneNode());
+    static CoordinatorBuilder standalone(long firstEpoch) {
+        return new CoordinatorBuilder(Endpoint.parseAll("standalone")).network(new StandaloneNode(firstEpoch));
     }
 
     CoordinatorBuilder credentials(ChannelCredentials channelCredentials) {
@@ -143,7 +152,11 @@ public final class CoordinatorBuilder {
             TransportCheck.require(endpoints, credentials);
             BundledNetty.releaseThread();
         }
-        return new Coordinator(this, sites, new ClientEventLoop(time), new SecureRandom());
+        Coordinator client = new Coordinator(this, sites, new ClientEventLoop(time), new SecureRandom());
+        if (closesAtExit) {
+            client.closeAtExit();
+        }
+        return client;
     }
 
     private Coordinator connectSimulated(SimulationContext simulation) {
@@ -184,6 +197,14 @@ public final class CoordinatorBuilder {
 
     ThreadFactory taskThreads() {
         return simulated.map(SimulationContext::taskThreads).orElse(Thread::new);
+    }
+
+    ThreadFactory jobThreads() {
+        return simulated.map(SimulationContext::jobThreads).orElse(Thread::new);
+    }
+
+    Time time() {
+        return time;
     }
 
     Optional<Executor> simulatedCallbacks() {

@@ -10,15 +10,16 @@ import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.FailureText;
-import dev.coordinator.client.internal.JobCalls;
-import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.client.internal.NamedWork;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.WorkReporter;
+import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.client.internal.job.JobScheduler;
 import dev.coordinator.client.internal.job.SkippedRuns;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import java.io.UncheckedIOException;
@@ -31,9 +32,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -54,6 +55,7 @@ final class DefaultMembership
         implements Membership,
                 ResponseHandler,
                 JobChannel.Provider,
+                JobScheduler.SchedulerProvider,
                 SkippedRuns,
                 ElectionVeto.VetoProvider,
                 WorkReporter.ReporterProvider,
@@ -68,7 +70,10 @@ final class DefaultMembership
     private static final Duration TIMER_MARGIN = Duration.ofMillis(1);
     private static final Duration CALLBACK_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_PROGRESS_DEADLINE = Duration.ofDays(365);
-    private static final Duration MAX_JOB_CLEANUP = Duration.ofSeconds(5);
+    private static final Duration PROCESS_POLL = Duration.ofMillis(100);
+    /** A close in a simulation waits for runs during a day, so that a test with an endless job ends. */
+    private static final long MAX_SIMULATED_WAITS = Duration.ofDays(1).dividedBy(MAX_HOLDER_SLEEP);
+
     private static final Duration LONG_STOP = Duration.ofSeconds(10);
     private static final int MAX_NOTICES = 100;
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
@@ -86,12 +91,14 @@ final class DefaultMembership
     private final ConnectionManager connectionManager;
     private final ListenerNotifier listenerNotifier;
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
-    private final JobCalls jobCalls = new JobCalls(epoch -> fencingToken().equals(OptionalLong.of(epoch.number())));
+    private final ChildProcesses children = new ChildProcesses();
+    private final KeepAlive keepAlive = new KeepAlive();
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
     private final List<SnapshotNotifier<?>> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
     private final RoleWait roleWait;
-    private final JobGate jobGate;
+    private final RunGate runGate;
+    private final DefaultJobScheduler scheduler;
     private final NamedWork listenerWork;
     private final SkippedJobs skippedJobs = new SkippedJobs();
 
@@ -115,7 +122,6 @@ final class DefaultMembership
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
     private boolean isClosing;
-    private List<JobCall> interruptedByClose = List.of();
     private long workBeginNanos;
     /** The latest request to stop the application, unless it was cancelled. */
     private volatile Optional<Effect.StopApplication> latestStop = Optional.empty();
@@ -125,6 +131,9 @@ final class DefaultMembership
     private ClockDeadline longStop = ClockDeadline.NEVER;
     /** Incomplete while the state directory is being unlocked, which {@link #close} waits for. */
     private volatile CompletableFuture<Void> unlocked = CompletableFuture.completedFuture(null);
+
+    /** Completes when a close has no run to wait for any more, so that its timeout begins. */
+    private final CompletableFuture<Void> runsFinished = new CompletableFuture<>();
 
     private volatile CompletableFuture<Void> warningWritten = CompletableFuture.completedFuture(null);
 
@@ -149,8 +158,25 @@ final class DefaultMembership
         this.eventLoop = context.eventLoop();
         this.connectionManager = context.connectionManager();
         this.roleWait = new RoleWait(clock, eventLoop);
-        this.jobGate = new JobGate(
-                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart), skippedJobs);
+        Runnable update = () -> eventLoop.execute(() -> apply(stateMachine::tick));
+        this.runGate = new RunGate(
+                instanceIncarnation.toString(),
+                () -> heldEpoch().filter(this::canStart),
+                children,
+                context.time(),
+                update);
+        this.scheduler = new DefaultJobScheduler(
+                new JobContext(
+                        instanceIncarnation,
+                        runGate,
+                        jobChannel,
+                        this::enqueue,
+                        context.time(),
+                        context.jobThreads(),
+                        context.ownThreads(),
+                        update),
+                workReporter());
+        stateMachine.stepDownOnlyIf(scheduler::mayStepDown);
         this.listenerWork = listener instanceof NamedWork named ? named : List::of;
         this.listenerNotifier = new ListenerNotifier(
                 listener,
@@ -170,6 +196,7 @@ final class DefaultMembership
      */
     record ClientContext(
             LeaseClock clock,
+            Time time,
             ClientHost host,
             ClientSites sites,
             EventLoop eventLoop,
@@ -178,6 +205,7 @@ final class DefaultMembership
             Executor callbacks,
             Executor ownThreads,
             ThreadFactory taskThreads,
+            ThreadFactory jobThreads,
             Duration closeTimeout,
             Consumer<DefaultMembership> onEnded) {}
 
@@ -188,6 +216,11 @@ final class DefaultMembership
     @Override
     public JobChannel jobChannel() {
         return jobChannel;
+    }
+
+    @Override
+    public JobScheduler jobScheduler() {
+        return scheduler;
     }
 
     @Override
@@ -400,13 +433,17 @@ final class DefaultMembership
         } catch (CheckpointException e) {
             return CompletableFuture.failedFuture(e);
         }
+        enqueue(write);
+        return write.result();
+    }
+
+    private void enqueue(PendingWrite write) {
         pendingWrites.add(write);
-        if (canWrite(epoch)) {
+        if (canWrite(write.epoch())) {
             eventLoop.execute(() -> apply(now -> stateMachine.write(now, write)));
         } else {
-            endWrite(write, Optional.of(CheckpointException.notPrimary(epoch)));
+            endWrite(write, Optional.of(CheckpointException.notPrimary(write.epoch())));
         }
-        return write.result();
     }
 
     private void endWrite(PendingWrite write, Optional<CheckpointException> failure) {
@@ -480,7 +517,7 @@ final class DefaultMembership
     @Override
     public Registration whilePrimary(PrimaryTask task) {
         return register(task, end -> {
-            if (!end.asked() && end.failure().isPresent()) {
+            if (end.failure().isPresent()) {
                 workEnded(end);
             }
         });
@@ -492,6 +529,9 @@ final class DefaultMembership
     }
 
     private void workEnded(WorkEnd end) {
+        if (end.asked() && end.failure().isPresent() && !canStart(end.epoch())) {
+            keepLease(end.epoch(), end.failure().get());
+        }
         eventLoop.execute(() -> apply(now -> stateMachine.workEnded(now, end)));
     }
 
@@ -501,24 +541,17 @@ final class DefaultMembership
         return snapshot.registered();
     }
 
-    /** A lambda expression may be a new object in each call, but its class stays the same. */
     @Override
-    public boolean runIfPrimary(PrimaryTask job) throws Exception {
-        return jobGate.call(job.getClass(), job.getClass(), job);
-    }
-
-    @Override
-    public <T> Optional<CompletionStage<T>> startIfPrimary(AsyncPrimaryJob<T> job) throws Exception {
-        return jobGate.start(job);
-    }
-
-    @Override
-    public Runnable primaryOnly(PrimaryTask job) {
-        Object wrapper = new Object();
-        return new GuardedJob(
-                this,
-                () -> jobGate.call(wrapper, job.getClass(), job),
-                () -> jobCalls.currentEpoch().isPresent());
+    public Registration schedule(String name, Schedule when, Callable<?> job) {
+        Registration added = scheduler.add(new DeclaredJob(when.named(name), when.timeLimit(), Optional.empty(), job));
+        if (isSimulated()) {
+            return added;
+        }
+        Registration alive = keepAlive.hold();
+        return () -> {
+            added.close();
+            alive.close();
+        };
     }
 
     private Optional<Epoch> heldEpoch() {
@@ -565,7 +598,7 @@ final class DefaultMembership
                 context.taskThreads(),
                 clock,
                 this::canStart,
-                () -> !jobCalls.running().isEmpty(),
+                children,
                 onWorkEnd,
                 taskRunners::remove);
         taskRunners.add(runner);
@@ -640,8 +673,13 @@ final class DefaultMembership
         }
     }
 
+    /** The work may continue, so its lease must expire. */
+    private void keepLease(Epoch epoch, String why) {
+        eventLoop.execute(() -> apply(now -> stateMachine.stopFailed(now, epoch, why)));
+    }
+
     private void stopFailed(Epoch epoch, Throwable failure) {
-        eventLoop.execute(() -> apply(now -> stateMachine.stopFailed(now, epoch, FailureText.of(failure))));
+        keepLease(epoch, FailureText.of(failure));
         LOG.log(
                 Level.ERROR,
                 instanceIncarnation + " epoch=" + epoch + " onStandby has failed, so the lease isn't released",
@@ -656,7 +694,7 @@ final class DefaultMembership
         }
     }
 
-    /** Starts to leave without waiting for it. The membership ends within the close timeout and {@link #jobCleanup}. */
+    /** Starts to leave without waiting for it. The membership ends within the close timeout after its last run. */
     void beginLeave() {
         eventLoop.execute(() -> {
             isLeaving = true;
@@ -664,49 +702,32 @@ final class DefaultMembership
                 unlockWhenStopped();
                 return;
             }
-            if (!isClosing) {
-                isClosing = true;
-                var _ = eventLoop.schedule(context.closeTimeout(), this::onCloseTimeout);
-            }
             apply(now -> stateMachine.hasStopFailed() && applicationStopped.isDone()
                     ? abandonLeave()
                     : stateMachine.leave(now));
+            if (!isClosing && !termination.isDone()) {
+                isClosing = true;
+                beginCloseTimeoutAfterRuns();
+            }
             endExitingWork();
         });
     }
 
-    /** Tasks and listeners were asked to stop at once. Jobs learn it only now, so they need more time. */
-    private void onCloseTimeout() {
-        List<JobCall> late = jobCalls.running();
-        if (late.isEmpty() || termination.isDone()) {
-            apply(now -> abandonLeave());
-            return;
-        }
-        var _ = eventLoop.schedule(jobCleanup(), () -> apply(now -> abandonLeave()));
-        interruptedByClose =
-                late.stream().filter(call -> !JobCalls.isExiting(call.thread())).toList();
-        for (JobCall call : interruptedByClose) {
-            call.interrupt();
-            LOG.log(
-                    Level.WARNING,
-                    "{0} the close timeout has ended: interrupted the job on thread {1}",
-                    instanceIncarnation,
-                    call.name());
-        }
-    }
-
-    private Duration jobCleanup() {
-        return Comparators.min(context.closeTimeout(), MAX_JOB_CLEANUP);
+    private void beginCloseTimeoutAfterRuns() {
+        var _ = runsFinished.thenRun(() -> eventLoop.execute(() -> {
+            if (!termination.isDone()) {
+                var _ = eventLoop.schedule(context.closeTimeout(), () -> apply(_ -> abandonLeave()));
+            }
+        }));
+        var _ = runGate.allEnded().thenRun(() -> runsFinished.complete(null));
     }
 
     private void endExitingWork() {
         taskRunners.forEach(PrimaryTaskRunner::endIfExiting);
-        jobCalls.endIfExiting();
-    }
-
-    /** An interrupt may have ended only the job's wait for a thread or a process, which still works. */
-    private Optional<JobCall> jobThatMayStillWork() {
-        return interruptedByClose.stream().filter(call -> !call.hasReturned()).findFirst();
+        runGate.running().forEach(Run::endIfExiting);
+        if (runsFinished.isDone() && !applicationStopped.isDone() && listenerNotifier.isExiting()) {
+            apply(_ -> abandonLeave());
+        }
     }
 
     private List<Effect> abandonLeave() {
@@ -723,14 +744,11 @@ final class DefaultMembership
 
     private String whyLeaseIsKept() {
         if (stateMachine.hasStopFailed()) {
-            return "doesn't release its lease: onStandby has failed, so the work may continue";
+            return "doesn't release its lease: the stop has failed, so the work may continue";
         }
-        return jobThatMayStillWork()
-                .map(call -> "doesn't release its lease: the interrupted job on thread " + call.name()
-                        + " has not returned normally, so its threads or processes may still work")
-                .orElseGet(() -> applicationStopped.isDone()
-                        ? "has stopped, but no node has confirmed the release of its lease"
-                        : "doesn't release its lease: it still waits for " + unfinishedWork());
+        return applicationStopped.isDone()
+                ? "has stopped, but no node has confirmed the release of its lease"
+                : "doesn't release its lease: it still waits for " + unfinishedWork();
     }
 
     private void warnOfSkippedJobs(Epoch epoch) {
@@ -746,9 +764,13 @@ final class DefaultMembership
     }
 
     private String unfinishedWork() {
-        List<String> jobs = Stream.concat(jobGate.unfinished().stream(), listenerWork.unfinishedWork().stream())
+        List<String> jobs = runGate.running().stream()
+                .map(run -> "the job " + run.subject().name())
                 .toList();
-        return jobs.isEmpty() ? "a task or a listener" : String.join(", ", jobs);
+        List<String> names = Stream.of(jobs, children.names(), listenerWork.unfinishedWork())
+                .flatMap(List::stream)
+                .toList();
+        return names.isEmpty() ? "a task or a listener" : String.join(", ", names);
     }
 
     private void warnOfLongStop(LeaseTime now) {
@@ -767,7 +789,7 @@ final class DefaultMembership
 
     boolean isCallbackThread() {
         return listenerNotifier.isRunningOnCurrentThread()
-                || jobCalls.currentEpoch().isPresent()
+                || runGate.running().stream().anyMatch(Run::isOnCurrentThread)
                 || taskRunners.stream().anyMatch(PrimaryTaskRunner::isRunningOnCurrentThread);
     }
 
@@ -775,24 +797,36 @@ final class DefaultMembership
     void awaitTermination() {
         CompletableFuture<Void> closed =
                 termination.thenCompose(ended -> CompletableFuture.allOf(unlocked, warningWritten));
-        Duration timeout = context.closeTimeout().plus(jobCalls.running().isEmpty() ? Duration.ZERO : jobCleanup());
-        boolean interrupted = Thread.interrupted();
-        for (boolean waits = true; waits; ) {
-            try {
-                eventLoop.await(closed, timeout.plusSeconds(1));
-                waits = false;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.log(
-                        Level.WARNING,
-                        "{0} did not leave in time; a lease that it still holds will expire",
-                        instanceIncarnation);
-                waits = false;
-            }
+        long waitsLeft = isSimulated() ? MAX_SIMULATED_WAITS : Long.MAX_VALUE;
+        do {
+            var _ = awaitUninterruptibly(runsFinished, MAX_HOLDER_SLEEP);
+        } while (!runsFinished.isDone() && !runGate.running().isEmpty() && --waitsLeft > 0);
+        if (!awaitUninterruptibly(closed, context.closeTimeout().plusSeconds(1))) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} did not leave in time; a lease that it still holds will expire",
+                    instanceIncarnation);
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+    }
+
+    /** Returns whether the future has completed in time. */
+    private boolean awaitUninterruptibly(CompletableFuture<Void> future, Duration timeout) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            while (true) {
+                try {
+                    eventLoop.await(future, timeout);
+                    return true;
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                } catch (ExecutionException | TimeoutException e) {
+                    return false;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -838,9 +872,14 @@ final class DefaultMembership
             if (snapshot.registered() || isLeaving || roleWait.isDue(now)) {
                 roleWait.end();
             }
-            jobCalls.interruptUnlessIn(heldEpoch());
             notifyOfChanges();
             effects.forEach(this::perform);
+            if (!termination.isDone()) {
+                scheduler.update(snapshot, stateMachine.isAskedToStepDown());
+            }
+            if (isClosing && snapshot.writable().isEmpty()) {
+                runsFinished.complete(null); // They were interrupted, and have no lease to keep.
+            }
             if (!rested) {
                 stateMachine
                         .restReason()
@@ -877,7 +916,6 @@ final class DefaultMembership
     private void fail(Throwable e) {
         LOG.log(Level.ERROR, instanceIncarnation + " internal error of the client, this membership has ended", e);
         snapshot = MembershipSnapshot.INITIAL;
-        jobCalls.interruptUnlessIn(Optional.empty());
         stateMachine.abandon(StandbyReason.CLIENT_FAILED).forEach(this::perform);
         snapshot = stateMachine.snapshot();
         notifyOfChanges();
@@ -926,6 +964,7 @@ final class DefaultMembership
             }
             case Effect.NeverAccepted(String message) -> {
                 roleWait.end();
+                keepAlive.end();
                 listenerNotifier.notifyRejected(message);
                 LOG.log(
                         Level.ERROR,
@@ -948,6 +987,9 @@ final class DefaultMembership
                 .orElse(request);
         if (sent instanceof MembershipRequest.CheckInMessage checkIn) {
             jobChannel.sent(checkIn.seq(), checkIn.reportedState().jobs());
+            if (!RequestProtoMapper.isRenewal(checkIn)) {
+                jobChannel.sentComplete(checkIn.seq());
+            }
         }
         connection.send(instanceIncarnation, sent, this);
     }
@@ -955,6 +997,9 @@ final class DefaultMembership
     private void end() {
         pendingWrites.forEach(write -> endWrite(write, Optional.of(CheckpointException.notPrimary(write.epoch()))));
         wake.ifPresent(timer -> timer.cancel(false));
+        scheduler.end();
+        keepAlive.end();
+        runsFinished.complete(null);
         context.onEnded().accept(this);
         if (isLeaving) { // After an internal error, the application may not know yet that it must stop.
             unlockWhenStopped();
@@ -965,16 +1010,55 @@ final class DefaultMembership
 
     private void stopApplication(Effect.StopApplication stopApplication) {
         latestStop = Optional.of(stopApplication);
-        jobGate.workMustStop();
         CompletableFuture<?>[] stops = Stream.concat(
-                        Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), jobGate.allEnded()),
+                        Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), scheduler.stopped()),
                         taskRunners.stream().map(PrimaryTaskRunner::stop))
                 .toArray(CompletableFuture<?>[]::new);
-        applicationStopped = CompletableFuture.allOf(stops);
-        var _ = applicationStopped.thenRun(() -> eventLoop.execute(
-                () -> apply(now -> jobThatMayStillWork().isPresent() || (isLeaving && stateMachine.hasStopFailed())
-                        ? abandonLeave()
-                        : stateMachine.applicationStopped(now, stopApplication.number()))));
+        applicationStopped = CompletableFuture.allOf(stops).thenCompose(_ -> childrenEnded(stopApplication));
+        var _ = applicationStopped.thenRun(() -> eventLoop.execute(() -> reportStopped(stopApplication)));
+    }
+
+    /** Completes when the processes of the tasks and jobs have ended, or when this stop no longer counts. */
+    private CompletableFuture<Void> childrenEnded(Effect.StopApplication stop) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        if (children.isEmpty()) {
+            ended.complete(null);
+        } else {
+            context.ownThreads().execute(() -> pollChildren(stop, ended, true));
+        }
+        return ended;
+    }
+
+    private void pollChildren(Effect.StopApplication stop, CompletableFuture<Void> ended, boolean isFirst) {
+        children.refresh();
+        if (children.isEmpty() || !latestStop.equals(Optional.of(stop))) {
+            ended.complete(null);
+            return;
+        }
+        if (isFirst) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} epoch={1} waits for what its work has left running: {2}",
+                    instanceIncarnation,
+                    stop.epoch(),
+                    String.join(", ", children.names()));
+        }
+        eventLoop.execute(() -> {
+            var _ = eventLoop.schedule(
+                    PROCESS_POLL, () -> context.ownThreads().execute(() -> pollChildren(stop, ended, false)));
+        });
+    }
+
+    private void reportStopped(Effect.StopApplication stop) {
+        if (latestStop.equals(Optional.of(stop))) {
+            leaseTerms().length().flatMap(runGate::doubtedRun).ifPresent(job -> {
+                String why = "the job " + job + " has thrown after its interrupt, and may still work";
+                apply(now -> stateMachine.stopFailed(now, stop.epoch(), why));
+            });
+        }
+        apply(now -> isLeaving && stateMachine.hasStopFailed() && applicationStopped.isDone()
+                ? abandonLeave()
+                : stateMachine.applicationStopped(now, stop.number()));
     }
 
     private void scheduleWake(LeaseTime now) {
@@ -986,8 +1070,9 @@ final class DefaultMembership
         Duration maxSleep = snapshot.held().isPresent() ? MAX_HOLDER_SLEEP : MAX_STANDBY_SLEEP;
         // All memberships of a client wake together, because each waking of the thread costs more than their work.
         Duration sleep = maxSleep.minusNanos(Math.floorMod(now.earliestNanos(), maxSleep.toNanos()));
-        Duration until = now.remainingUntil(next).plus(TIMER_MARGIN);
-        wake = Optional.of(eventLoop.schedule(Comparators.min(until, sleep), this::onWake));
+        Duration until = Comparators.min(
+                now.remainingUntil(next), scheduler.untilNextStep().orElse(sleep));
+        wake = Optional.of(eventLoop.schedule(Comparators.min(until.plus(TIMER_MARGIN), sleep), this::onWake));
     }
 
     private void onWake() {

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.JobCalls;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,11 @@ final class ListenerNotifier {
 
     synchronized boolean isRunningOnCurrentThread() {
         return callbackThread.filter(Thread.currentThread()::equals).isPresent();
+    }
+
+    /** Whether the listener has called {@link System#exit}, so that it receives no further call. */
+    synchronized boolean isExiting() {
+        return callbackThread.filter(JobCalls::isExiting).isPresent();
     }
 
     private synchronized void schedule() {

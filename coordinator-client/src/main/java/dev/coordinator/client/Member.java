@@ -69,6 +69,10 @@ public record Member(
             check(value.length() <= MAX_TEXT, "label " + key, "at most 256 characters", value);
         });
         stateDirectory.ifPresent(path -> check(!path.toString().isEmpty(), "stateDirectory", "a path", path));
+        if (stateDirectory.isPresent() && DefaultInstanceId.matches(instanceId)) {
+            throw new IllegalArgumentException(
+                    "a state directory needs an instance id that stays the same after a restart: use Member.of(pool, id)");
+        }
         labels = Collections.unmodifiableMap(new TreeMap<>(labels));
     }
 
@@ -90,12 +94,22 @@ public record Member(
     }
 
     /**
-     * Returns a member with the two required names, no address, priority 0 and no labels.
+     * Returns a member with these two names, no address, priority 0 and no labels.
      *
      * @throws IllegalArgumentException if a name is invalid; the message says which and why
      */
     public static Member of(String pool, String instanceId) {
         return new Member(pool, instanceId, "", 0, Map.of());
+    }
+
+    /**
+     * Returns a member with a new id: the host name, two hyphens and six random hex digits. A {@linkplain
+     * #stateDirectory(Path) state directory} needs an id of your own.
+     *
+     * @throws IllegalArgumentException if the name of the pool is invalid
+     */
+    public static Member of(String pool) {
+        return of(pool, DefaultInstanceId.draw());
     }
 
     /** Returns a copy with another address. */

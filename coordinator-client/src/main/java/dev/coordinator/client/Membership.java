@@ -4,21 +4,19 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Membership of one instance in one pool: checks in with the cluster, and tells whether the instance is primary.
  *
- * <p>There are four ways to use it: ask {@link #isPrimary()} before each step of the work, run a task with {@link
- * #whilePrimary}, wrap the job of a scheduler with {@link #runIfPrimary}, or join with a {@link PrimaryListener}.
- * For writes to a database or another shared resource, send the
- * {@link #fencingToken()} along and have the resource reject lower ones.
+ * <p>The primary runs two kinds of thing. <i>Work</i> runs until it is asked to stop: a task of {@link #whilePrimary}, or
+ * what a {@link PrimaryListener} starts. A <i>job</i> has a {@linkplain #schedule(String, Schedule, Job) schedule}. For writes
+ * to a database or another shared resource, send the {@link #fencingToken()} along and have the resource reject lower ones.
  *
- * <p>Thread-safe. Only {@link #writeCheckpoints}, {@link #waitForRole}, {@link #runIfPrimary} and
- * {@link #close()} block.
+ * <p>Thread-safe. Only {@link #writeCheckpoints}, {@link #waitForRole} and {@link #close()} block.
  */
 public interface Membership extends AutoCloseable {
 
@@ -176,6 +174,9 @@ public interface Membership extends AutoCloseable {
      * task starts only after its previous call has returned. If the task was interrupted for a handover that is then
      * cancelled, it runs again in the same epoch.
      *
+     * <p>The lease is also held until the processes that the task's thread has started have ended. If the task throws while
+     * it stops, other than because of an {@link InterruptedException}, the lease isn't released but expires.
+     *
      * <p><b>If the task returns, the instance stays primary.</b> Use {@link #whilePrimaryThenHandOver} unless other work
      * of this instance needs the lease. If the task throws, the term fails, as after {@link #releaseAfterFailure}.
      *
@@ -205,81 +206,71 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Waits until this instance knows whether it is primary. Call it before your scheduler starts, so that its first
-     * jobs run on time. It returns 10 s after the join at the latest, and at once if the thread is interrupted.
+     * Waits until this instance knows whether it is primary. It returns 10 s after the join at the latest, and at once if the thread is interrupted.
      *
      * <p>The default implementation, which the client overrides, doesn't wait.
      *
-     * @return whether the role is known. If not, the instance keeps checking in, and skips its jobs meanwhile
+     * @return whether the role is known. If not, the instance keeps checking in
      */
     default boolean waitForRole() {
         return isRegistered();
     }
 
     /**
-     * Runs the job of a scheduler on the calling thread if this instance is primary, and skips it otherwise. A handover or
-     * a {@link #close()} waits until the job has returned, and no further job starts meanwhile.
+     * Schedules a job. The primary does each due run once, also if it is late, or reports it as missed or interrupted.
      *
      * <pre>{@code
-     * membership.runIfPrimary(epoch -> sendInvoices(epoch.number()));
+     * membership.schedule("invoices", "0 3 * * * Europe/Berlin", () -> sendInvoices(JobRun.current().due()));
      * }</pre>
      *
-     * <p><b>If the lease ends, the next primary doesn't wait for the job.</b> Its thread is interrupted then, and when
-     * {@link #close()} has waited for its timeout. A long job can ask {@link #stopReason} to learn that a handover is
-     * waiting. Several jobs may run at the same time.
+     * <p><b>If the lease ends, the next primary doesn't wait for a run.</b> Its thread is interrupted then, at its time limit,
+     * and when an operator stops it. A handover and {@link #close()} wait for it, and for the processes that its thread has
+     * started.
      *
-     * <p><b>The job must outlast the threads and processes that it starts</b>, also when it is interrupted. For a job that
-     * returns a future, use {@link #startIfPrimary}.
+     * <p>Each run has a thread of its own, and the runs of one job never overlap. After three failed runs in a row, the
+     * primary gives way to a standby. The process stays alive while this membership has a job.
      *
-     * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise the first calls wait for the role, and then
-     * run one at a time, in their order. Calls with the same lambda expression or class queue behind them, until 20 s
-     * after the join.
-     *
-     * <p>A call from another job, on the same thread, is part of that run. It is still admitted after a request
-     * to stop, unless the lease has ended. So a loop of such calls must ask {@link #stopReason} when to end.
-     *
-     * <p>The default implementation, which the client overrides, doesn't delay a handover.
-     *
-     * @return whether the job has run
-     * @throws Exception what the job has thrown. That doesn't affect the lease
+     * @param name 1 to 64 characters of {@code [A-Za-z0-9._:-]}, the same in all instances
+     * @return a registration; close it to remove the job. A run in progress finishes
+     * @throws IllegalArgumentException if the name is invalid or taken
+     * @throws IllegalStateException if this membership has 1,000 jobs, or has ended
      */
-    default boolean runIfPrimary(PrimaryTask job) throws Exception {
-        Optional<Epoch> epoch = lease().map(Lease::epoch);
-        if (epoch.isPresent()) {
-            job.run(epoch.get());
-        }
-        return epoch.isPresent();
+    default Registration schedule(String name, Schedule when, Job job) {
+        return schedule(name, when, () -> {
+            job.run();
+            return true;
+        });
     }
 
     /**
-     * Like {@link #runIfPrimary}, for a job that returns a future. A handover or a {@link #close()} waits until that has
-     * completed. Nothing cancels it, so a long job must ask {@link #stopReason}.
+     * Like {@link #schedule(String, Schedule, Job)}, for a job that returns a value. If that is a {@link
+     * java.util.concurrent.CompletionStage} or a {@link java.util.concurrent.Future}, the run ends when it has completed.
+     * Nothing cancels it, so it must ask {@link JobRun#isInterrupted()}.
      *
-     * <p>The default implementation, which the client overrides, doesn't delay a handover.
-     *
-     * @return the future of the job; empty if the job was skipped
-     * @throws Exception what the job has thrown. That doesn't affect the lease
+     * <p>The default implementation, which the client overrides, throws an {@link UnsupportedOperationException}.
      */
-    default <T> Optional<CompletionStage<T>> startIfPrimary(AsyncPrimaryJob<T> job) throws Exception {
-        Optional<Lease> lease = lease();
-        return lease.isEmpty()
-                ? Optional.empty()
-                : Optional.of(job.start(lease.get().epoch()));
+    default Registration schedule(String name, Schedule when, Callable<?> job) {
+        throw new UnsupportedOperationException("this membership can't run jobs");
     }
 
-    /**
-     * Wraps a job for a scheduler that takes a {@link Runnable}. Each run is like {@link #runIfPrimary}. An exception or
-     * error of the job is logged and not thrown, because a {@code ScheduledExecutorService} would cancel all further runs.
-     *
-     * <p>If another job calls the result and that call is skipped, it receives an {@link IllegalStateException}. It also
-     * receives any {@link Error}.
-     *
-     * <pre>{@code
-     * executor.scheduleWithFixedDelay(membership.primaryOnly(epoch -> sendInvoices()), 0, 1, TimeUnit.MINUTES);
-     * }</pre>
-     */
-    default Runnable primaryOnly(PrimaryTask job) {
-        return new GuardedJob(this, () -> runIfPrimary(job), () -> false);
+    /** Schedules a job by {@link Schedule#cron}, as {@link #schedule(String, Schedule, Job)} does. */
+    default Registration schedule(String name, String cron, Job job) {
+        return schedule(name, Schedule.cron(cron), job);
+    }
+
+    /** Schedules a job by {@link Schedule#cron}, as {@link #schedule(String, Schedule, Callable)} does. */
+    default Registration schedule(String name, String cron, Callable<?> job) {
+        return schedule(name, Schedule.cron(cron), job);
+    }
+
+    /** Schedules a job by {@link Schedule#delay}, as {@link #schedule(String, Schedule, Job)} does. */
+    default Registration schedule(String name, Duration delay, Job job) {
+        return schedule(name, Schedule.delay(delay), job);
+    }
+
+    /** Schedules a job by {@link Schedule#delay}, as {@link #schedule(String, Schedule, Callable)} does. */
+    default Registration schedule(String name, Duration delay, Callable<?> job) {
+        return schedule(name, Schedule.delay(delay), job);
     }
 
     /**
@@ -364,8 +355,7 @@ public interface Membership extends AutoCloseable {
      * thread's interrupt status. If the application doesn't stop in time, the lease isn't released but expires. Safe to
      * repeat.
      *
-     * <p>A job of {@link #runIfPrimary} that still runs after the timeout is interrupted, and gets up to 5 s more. The
-     * lease is released only if it then returns normally. After an exception, its threads or processes may still work.
+     * <p>The timeout begins when the scheduled jobs that are running have finished. No other run starts.
      */
     @Override
     void close();

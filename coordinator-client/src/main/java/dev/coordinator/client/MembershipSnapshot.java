@@ -54,16 +54,17 @@ record MembershipSnapshot(
     }
 
     /** Checkpoints of the pool, as the latest epoch that was held knows them. */
-    record EpochCheckpoints(long epoch, Checkpoints known) {
+    record EpochCheckpoints(long epoch, Checkpoints known, boolean omitsRecords) {
 
-        static final EpochCheckpoints NONE = new EpochCheckpoints(0, Checkpoints.NONE);
+        static final EpochCheckpoints NONE = new EpochCheckpoints(0, Checkpoints.NONE, false);
 
         static EpochCheckpoints of(long epoch, CheckInResponse response) {
             return new EpochCheckpoints(
                     epoch,
                     new Checkpoints(
                             response.getCheckpoints().getValuesMap(),
-                            response.getCheckpoints().getMayBeOld()));
+                            response.getCheckpoints().getMayBeOld()),
+                    response.getCheckpoints().getRecordsOmitted());
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * State machine of one membership, without clock, threads or network.
@@ -93,6 +94,8 @@ final class MembershipStateMachine {
      */
     private Optional<HeldLease> replacedLease = Optional.empty();
 
+    private BooleanSupplier mayStepDown = () -> true;
+    private boolean isAskedToStepDown;
     private boolean superseded;
     private boolean leaving;
     private boolean ended;
@@ -103,6 +106,16 @@ final class MembershipStateMachine {
         this.reportedState = reportedState;
         this.proof = new IncarnationProof(supersedes);
         this.backoffPolicy = backoffPolicy;
+    }
+
+    /** Lets the application continue after the cluster has asked it to stop, until the first input at which this is true. */
+    void stepDownOnlyIf(BooleanSupplier condition) {
+        mayStepDown = condition;
+    }
+
+    /** Whether the latest response asks for the lease that is held. */
+    boolean isAskedToStepDown() {
+        return isAskedToStepDown && localLease instanceof HeldLease;
     }
 
     List<Effect> start(LeaseTime now) {
@@ -425,9 +438,8 @@ final class MembershipStateMachine {
         terms = terms.updatedBy(response, valid);
         if (localLease instanceof HeldLease held && held.epoch().equals(epoch)) {
             localLease = held.extendedTo(end);
-            if (ResponseValidator.requestsStepDown(response)) {
-                requestStop(Intent.STOP, StandbyReason.STEP_DOWN);
-            } else {
+            isAskedToStepDown = ResponseValidator.requestsStepDown(response);
+            if (!isAskedToStepDown) {
                 cancelStop(now);
             }
         } else if (epoch.number() <= highestEpoch) {
@@ -448,6 +460,7 @@ final class MembershipStateMachine {
     private void startLease(Epoch epoch, ClockDeadline end) {
         highestEpoch = epoch.number();
         stopsAfterWrites = false;
+        isAskedToStepDown = false;
         localLease = new HeldLease(epoch, end, Intent.STAY);
         effects.add(new Effect.StartApplication(epoch));
     }
@@ -691,6 +704,9 @@ final class MembershipStateMachine {
     }
 
     private List<Effect> takeEffects(LeaseTime now) {
+        if (isAskedToStepDown() && mayStepDown.getAsBoolean()) {
+            requestStop(Intent.STOP, StandbyReason.STEP_DOWN);
+        }
         continueWrites(now);
         return takeEffects();
     }

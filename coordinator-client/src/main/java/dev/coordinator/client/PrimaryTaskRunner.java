@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import com.google.common.base.Throwables;
 import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.JobCalls;
 import java.io.UncheckedIOException;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -26,7 +26,7 @@ final class PrimaryTaskRunner implements Registration {
     private final Consumer<WorkEnd> onWorkEnd;
     private final ThreadFactory threads;
     private final Predicate<Epoch> canStart;
-    private final BooleanSupplier hasRunningJobs;
+    private final ChildProcesses children;
     /** Called when the runner is closed and its task has ended. Until then a release of the lease waits for it. */
     private final Consumer<PrimaryTaskRunner> onEnd;
 
@@ -34,6 +34,7 @@ final class PrimaryTaskRunner implements Registration {
     private Optional<Epoch> latest = Optional.empty();
     private Optional<Epoch> interrupted = Optional.empty();
     private Optional<Thread> running = Optional.empty();
+    private Optional<ChildProcesses.Watch> watch = Optional.empty();
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
     /** Whether the latest run was asked to stop. */
     private boolean asked;
@@ -46,7 +47,7 @@ final class PrimaryTaskRunner implements Registration {
             ThreadFactory threads,
             LeaseClock clock,
             Predicate<Epoch> canStart,
-            BooleanSupplier hasRunningJobs,
+            ChildProcesses children,
             Consumer<WorkEnd> onWorkEnd,
             Consumer<PrimaryTaskRunner> onEnd) {
         this.name = name;
@@ -55,7 +56,7 @@ final class PrimaryTaskRunner implements Registration {
         this.task = task;
         this.threads = threads;
         this.canStart = canStart;
-        this.hasRunningJobs = hasRunningJobs;
+        this.children = children;
         this.onEnd = onEnd;
     }
 
@@ -86,7 +87,7 @@ final class PrimaryTaskRunner implements Registration {
         pending = Optional.empty();
         asked = true;
         interrupted = running.isPresent() ? latest : interrupted;
-        running.ifPresent(Thread::interrupt);
+        interruptTask();
         return idle;
     }
 
@@ -97,7 +98,7 @@ final class PrimaryTaskRunner implements Registration {
             closed = true;
             asked = true;
             pending = Optional.empty();
-            running.ifPresent(Thread::interrupt);
+            interruptTask();
             ended = running.isEmpty();
         }
         if (ended) {
@@ -115,6 +116,7 @@ final class PrimaryTaskRunner implements Registration {
             if (running.filter(JobCalls::isExiting).isEmpty()) {
                 return;
             }
+            endWatch();
             done = idle;
         }
         done.complete(null);
@@ -122,6 +124,20 @@ final class PrimaryTaskRunner implements Registration {
 
     synchronized boolean isRunningOnCurrentThread() {
         return running.filter(Thread.currentThread()::equals).isPresent();
+    }
+
+    private void interruptTask() {
+        watch.ifPresent(ChildProcesses.Watch::beforeInterrupt);
+        running.ifPresent(Thread::interrupt);
+    }
+
+    private synchronized void beginWatch() {
+        watch = Optional.of(children.watch());
+    }
+
+    private synchronized void endWatch() {
+        watch.ifPresent(ChildProcesses.Watch::collect);
+        watch = Optional.empty();
     }
 
     private void startNext() {
@@ -154,20 +170,28 @@ final class PrimaryTaskRunner implements Registration {
     private void runTask(Epoch epoch) {
         long beginNanos = nanos();
         Optional<Throwable> failure = Optional.empty();
+        beginWatch();
         try {
             task.run(epoch);
         } catch (Throwable e) {
-            failure = e instanceof InterruptedException && wasAsked() ? Optional.empty() : Optional.of(e);
+            failure = wasAsked() && isInterrupt(e) ? Optional.empty() : Optional.of(e);
         }
+        endWatch();
         Duration lasted = Duration.ofNanos(Math.max(0, nanos() - beginNanos));
         WorkEnd end = new WorkEnd(epoch, lasted, wasAsked(), failure.map(FailureText::of));
         onWorkEnd.accept(end);
         if (failure.isPresent()) {
             LOG.log(Level.ERROR, name + " " + end.describe(), failure.get());
-        } else if (hasRunningJobs.getAsBoolean()) {
-            LOG.log(Level.INFO, "{0} epoch={1} a task has returned, but jobs still run", name, epoch);
         } else {
             LOG.log(Level.INFO, "{0} {1}", name, end.describe());
+        }
+    }
+
+    private static boolean isInterrupt(Throwable thrown) {
+        try {
+            return Throwables.getCausalChain(thrown).stream().anyMatch(InterruptedException.class::isInstance);
+        } catch (IllegalArgumentException circularCauses) {
+            return false;
         }
     }
 

@@ -4,7 +4,6 @@ import dev.coordinator.client.MembershipRequest.CheckInMessage;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipRequest.LeaveMessage;
 import dev.coordinator.v1.CheckInRequest;
-import dev.coordinator.v1.CheckpointWrite;
 import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Renewal;
@@ -37,7 +36,7 @@ final class RequestProtoMapper {
         return request.build();
     }
 
-    private static boolean isRenewal(CheckInMessage checkIn) {
+    static boolean isRenewal(CheckInMessage checkIn) {
         return checkIn.handle() != 0
                 && checkIn.nonce() == 0
                 && checkIn.supersedes().isEmpty()
@@ -76,10 +75,14 @@ final class RequestProtoMapper {
                         .setPid((int) process.pid())
                         .setStartTicks(process.startTicks())
                         .setFirstMountId(process.firstMountId()));
-        checkIn.write()
-                .ifPresent(write -> request.setCheckpointWrite(CheckpointWrite.newBuilder()
-                        .setEpoch(write.epoch().number())
-                        .putAllValues(write.values())));
+        checkIn.write().ifPresent(write -> {
+            long epoch = write.epoch().number();
+            if (write.recordsReader().isPresent()) {
+                request.getPlanJobsBuilder().setEpoch(epoch).setReadRecords(true);
+            } else {
+                request.getCheckpointWriteBuilder().setEpoch(epoch).putAllValues(write.values());
+            }
+        });
         return request.build();
     }
 

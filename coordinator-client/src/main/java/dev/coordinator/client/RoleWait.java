@@ -36,30 +36,19 @@ final class RoleWait {
         ended.complete(null);
     }
 
-    boolean hasEnded() {
-        return ended.isDone();
-    }
-
     /** Returns early if the thread is interrupted, and keeps that status. */
     void await() {
-        if (!hasEnded()) {
-            awaitUntil(LIMIT, ended, this::end);
-        }
-    }
-
-    /** Waits for a future until that long after the start. Returns early like {@link #await}. */
-    void awaitUntil(Duration limit, CompletableFuture<?> awaited, Runnable onTimeout) {
-        if (awaited.isDone()) {
+        if (ended.isDone()) {
             return;
         }
         try {
-            Duration left = start.map(begin -> clock.read().remainingUntil(begin.after(limit)))
-                    .orElse(limit);
-            eventLoop.awaitInJob(awaited, left);
+            Duration left = start.map(begin -> clock.read().remainingUntil(begin.after(LIMIT)))
+                    .orElse(LIMIT);
+            eventLoop.awaitInJob(ended, left);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | UncheckedIOException e) {
-            onTimeout.run();
+            end();
         }
     }
 }

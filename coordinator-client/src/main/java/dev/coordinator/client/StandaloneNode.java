@@ -1,7 +1,9 @@
 package dev.coordinator.client;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.client.internal.SimulatedClient.Network;
+import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
@@ -31,6 +33,14 @@ final class StandaloneNode implements Network {
     private final Map<String, Long> epochs = new HashMap<>();
 
     private final Map<String, Checkpoints> checkpoints = new HashMap<>();
+    /** The records of each pool's jobs, which have room of their own. */
+    private final Map<String, Map<String, String>> records = new HashMap<>();
+
+    private final long firstEpoch;
+
+    StandaloneNode(long firstEpoch) {
+        this.firstEpoch = firstEpoch;
+    }
 
     @Override
     public Call open(String method, Responses responses) {
@@ -58,8 +68,10 @@ final class StandaloneNode implements Network {
     }
 
     private CheckInResponse.Builder checkIn(CheckInRequest request) {
-        CheckInResponse.Builder response =
-                CheckInResponse.newBuilder().setSeq(request.getSeq()).setNextCheckInMs(INTERVAL.toMillis());
+        CheckInResponse.Builder response = CheckInResponse.newBuilder()
+                .setSeq(request.getSeq())
+                .setNextCheckInMs(INTERVAL.toMillis())
+                .setJobReportRevision(request.getJobReport().getRevision());
         if (request.hasEndsWithProcess()) {
             response.getProcessWatchBuilder().setWatching(true); // This node ends with the process too.
         }
@@ -72,11 +84,15 @@ final class StandaloneNode implements Network {
                     .setReason(RoleReason.ROLE_REASON_YIELDED)
                     .setNextCheckInMs(PAUSE_AFTER_RELEASE.toMillis());
         }
-        long epoch = holds ? request.getHoldingEpoch() : epochs.merge(request.getPool(), 1L, Long::sum);
+        long epoch = holds
+                ? request.getHoldingEpoch()
+                : epochs.merge(request.getPool(), firstEpoch, (latest, _) -> latest + 1);
         if (request.hasCheckpointWrite()) {
             response.setCheckpointWrite(write(request));
         }
-        response.getCheckpointsBuilder().putAllValues(checkpointsOf(request).values());
+        response.getCheckpointsBuilder()
+                .putAllValues(checkpointsOf(request).values())
+                .putAllValues(recordsOf(request));
         return response.setRole(Role.ROLE_PRIMARY)
                 .setReason(holds ? RoleReason.ROLE_REASON_RENEWED : RoleReason.ROLE_REASON_GRANTED)
                 .setEpoch(epoch)
@@ -91,15 +107,25 @@ final class StandaloneNode implements Network {
 
     private CheckpointWriteResult.Builder write(CheckInRequest request) {
         CheckpointWriteResult.Builder result = CheckpointWriteResult.newBuilder();
+        Map<String, String> written = request.getCheckpointWrite().getValuesMap();
         try {
             checkpoints.put(
-                    request.getPool(),
-                    checkpointsOf(request).with(request.getCheckpointWrite().getValuesMap()));
+                    request.getPool(), checkpointsOf(request).with(Maps.filterKeys(written, name -> !isRecord(name))));
+            recordsOf(request).putAll(Maps.filterKeys(written, StandaloneNode::isRecord));
+            recordsOf(request).values().removeIf(String::isEmpty);
             return result.setOutcome(CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED);
         } catch (CheckpointException e) { // The client has checked everything but the total size.
             return result.setOutcome(CheckpointOutcome.CHECKPOINT_OUTCOME_TOO_LARGE)
                     .setMessage(e.detail());
         }
+    }
+
+    private static boolean isRecord(String name) {
+        return name.startsWith(JobNames.RECORD);
+    }
+
+    private Map<String, String> recordsOf(CheckInRequest request) {
+        return records.computeIfAbsent(request.getPool(), _ -> new HashMap<>());
     }
 
     private Checkpoints checkpointsOf(CheckInRequest request) {

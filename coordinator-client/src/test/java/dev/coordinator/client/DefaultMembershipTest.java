@@ -55,6 +55,7 @@ final class DefaultMembershipTest {
                 },
                 new DefaultMembership.ClientContext(
                         clock,
+                        new ManualTime(),
                         ClientHost.real(new ManualTime()),
                         ClientSites.NONE,
                         SAME_THREAD,
@@ -75,6 +76,7 @@ final class DefaultMembershipTest {
                         new BackoffPolicy(Duration.ofSeconds(5), random),
                         Runnable::run,
                         Runnable::run,
+                        Thread::new,
                         Thread::new,
                         Duration.ofSeconds(1),
                         ended -> reported.add(ended.termination().isDone())));

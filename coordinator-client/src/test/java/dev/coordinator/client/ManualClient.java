@@ -38,7 +38,7 @@ public final class ManualClient {
 
     /** Like {@link Coordinator#standalone}. */
     Coordinator standalone() {
-        return connect(CoordinatorBuilder.standalone());
+        return connect(CoordinatorBuilder.standalone(1));
     }
 
     ManualTime time() {

@@ -112,16 +112,12 @@ final class OutageLogTest {
     }
 
     @Test
-    void anErrorOfAJobIsLoggedAndDoesNotReachTheScheduler() {
+    void anErrorOfAJobIsLogged() {
         try (Coordinator coordinator = client.standalone()) {
-            coordinator
-                    .join(MEMBER)
-                    .primaryOnly(epoch -> {
-                        throw new NoClassDefFoundError("Invoice");
-                    })
-                    .run();
-            flushLog();
-            assertThat(logged).contains("SEVERE pool=billing instance=billing-1 a job has failed");
+            coordinator.join(MEMBER).schedule("invoices", Duration.ofHours(1), () -> {
+                throw new NoClassDefFoundError("Invoice");
+            });
+            await().until(() -> logged.stream().anyMatch(line -> line.matches("SEVERE .* job invoices .* has failed")));
         }
     }
 

@@ -23,7 +23,7 @@ final class PrimaryTaskRunnerTest {
                 Thread::new,
                 LeaseClock.of(new ManualTime()),
                 any -> stays.get(),
-                () -> false,
+                new ChildProcesses(),
                 any -> {},
                 any -> {});
         work.start(epoch);

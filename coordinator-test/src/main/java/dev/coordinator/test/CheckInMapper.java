@@ -17,7 +17,6 @@ import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.PoolView.PrimaryView;
-import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -30,7 +29,9 @@ import dev.coordinator.v1.RoleReason;
 import dev.coordinator.v1.Successor;
 import dev.coordinator.v1.WorkFailure;
 import dev.coordinator.v1.WorkReport;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -57,13 +58,13 @@ final class CheckInMapper {
                         new TreeMap<>(request.getLabelsMap()),
                         Info.NONE,
                         request.getLeaseTtlMs(),
-                        WorkFacts.NONE),
+                        work(request.getWork())),
                 request.hasHoldingEpoch() ? ReportedEpoch.of(request.getHoldingEpoch()) : ReportedEpoch.UNSPECIFIED,
                 request.getRelease(),
                 true,
                 write(request),
                 0,
-                ReportedJobs.NONE,
+                JobMapper.reported(request.getJobReport()),
                 PoolShare.NO_ACCOUNT);
     }
 
@@ -82,6 +83,14 @@ final class CheckInMapper {
                 request.getSeq(),
                 request.getProcessDied(),
                 failure(request.getWork()));
+    }
+
+    private static WorkFacts work(WorkReport work) {
+        List<WorkFacts.BrokenPart> parts = work.getFailingPartsList().stream()
+                .map(part -> new WorkFacts.BrokenPart(
+                        part.hasJob(), part.hasJob() ? part.getJob() : part.getMember(), part.getReason()))
+                .toList();
+        return new WorkFacts(OptionalLong.empty(), failure(work), parts, work.getAwaitedJob(), false);
     }
 
     private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {
@@ -106,12 +115,15 @@ final class CheckInMapper {
                 .setPaused(result.paused())
                 .setSeq(result.seq())
                 .setNonce(result.nonce())
-                .setLeaseTtlNotice(result.extras().leaseTtlNotice());
+                .setLeaseTtlNotice(result.extras().leaseTtlNotice())
+                .setJobReportRevision(result.extras().jobReportRevision())
+                .setJobRequests(JobMapper.requests(result.extras().jobOrders()));
         result.extras()
                 .checkpoints()
                 .ifPresent(view -> response.getCheckpointsBuilder()
                         .putAllValues(view.values())
-                        .setMayBeOld(view.mayBeOld()));
+                        .setMayBeOld(view.mayBeOld())
+                        .setRecordsOmitted(view.omitsRecords()));
         result.extras()
                 .write()
                 .ifPresent(write -> response.getCheckpointWriteBuilder()

@@ -10,6 +10,7 @@ import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobRoom;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
@@ -27,7 +28,6 @@ import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,12 +35,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Cluster as clients see it: one node that decides by the lease rules, and loses nothing while it is stopped. */
 final class SimulatedNode {
 
-    private static final Instant START = Instant.parse("2000-01-01T00:00:00Z");
     private static final String SERVICE = "coordinator.v1.LeaseService/";
 
     private final VirtualTime time;
@@ -217,9 +217,18 @@ final class SimulatedNode {
             sendNudges();
             CheckInResponse response =
                     CheckInMapper.response(checkedIn, checkedIn.next().delayMillis(random::nextDouble));
+            if (request.getPlanJobs().getReadRecords()) {
+                response = withRecords(response, checkedIn.pool());
+            }
             return request.hasEndsWithProcess() ? watch(process, request, response) : response;
         }
         return error(result);
+    }
+
+    private CheckInResponse withRecords(CheckInResponse response, PoolName pool) {
+        CheckInResponse.Builder planned = response.toBuilder();
+        planned.getJobPlanBuilder().putAllRecords(JobRoom.records(new TreeMap<>(checkpoints(pool))));
+        return planned.build();
     }
 
     private Message leave(LeaveRequest request) {
@@ -250,8 +259,8 @@ final class SimulatedNode {
     }
 
     private List<CommandResult> apply(List<Command> commands) {
-        EntryTimestamp now =
-                new EntryTimestamp(new ClusterTime(millis() - stoppedForMillis), START.toEpochMilli() + millis());
+        EntryTimestamp now = new EntryTimestamp(
+                new ClusterTime(millis() - stoppedForMillis), time.instant().toEpochMilli());
         List<CommandResult> results = rules.apply(now, commands, change -> {
             listener.accept(change);
             changes.add(change);
@@ -264,7 +273,13 @@ final class SimulatedNode {
     private void sendNudges() {
         List<Change> latest = List.copyOf(changes);
         changes.clear();
-        latest.stream().filter(Change::needsImmediateCheckIn).forEach(this::nudge);
+        latest.stream()
+                .filter(change -> change.needsImmediateCheckIn() || isJobRequest(change))
+                .forEach(this::nudge);
+    }
+
+    private static boolean isJobRequest(Change change) {
+        return change.kind() == ChangeKind.CHECKPOINTS_CHANGED || change.kind() == ChangeKind.JOB_STOP_REQUESTED;
     }
 
     private void nudge(Change change) {

@@ -51,7 +51,8 @@ final class SimulatedProcess implements EventLoop, Network {
                 new ProcessTime(),
                 this,
                 job -> add(Duration.ZERO, new Job(job)),
-                this::newTaskThread,
+                task -> register(new TaskThread(task, realTime)),
+                job -> register(TaskThread.ofJob(job, realTime)),
                 this,
                 (directory, pool, instanceId) -> disk.lock(this, directory, pool, instanceId),
                 seed));
@@ -215,8 +216,7 @@ final class SimulatedProcess implements EventLoop, Network {
         }
     }
 
-    private Thread newTaskThread(Runnable job) {
-        TaskThread thread = new TaskThread(job, realTime);
+    private Thread register(TaskThread thread) {
         taskThreads.add(thread);
         return thread;
     }
@@ -248,7 +248,7 @@ final class SimulatedProcess implements EventLoop, Network {
         }
     }
 
-    /** The simulated time as the client sees it. The client only reads the monotonic clock, and waits on its event loop. */
+    /** The simulated time as the client sees it. The client only reads the clocks, and waits on its event loop. */
     private final class ProcessTime implements Time {
 
         @Override
@@ -265,7 +265,7 @@ final class SimulatedProcess implements EventLoop, Network {
 
         @Override
         public Instant instant() {
-            throw notSimulated();
+            return time.instant();
         }
 
         @Override
@@ -294,7 +294,7 @@ final class SimulatedProcess implements EventLoop, Network {
         }
 
         private UnsupportedOperationException notSimulated() {
-            return new UnsupportedOperationException("only the monotonic clock is simulated");
+            return new UnsupportedOperationException("only the clocks are simulated");
         }
     }
 

@@ -8,8 +8,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Thread that runs a task of the primary. It runs in real time, so simulated time must not pass between its start and
- * that of the task, nor between its interrupt and its end, except while it waits for a write of checkpoints.
+ * Thread that runs a task or a job of the primary. It runs in real time, so simulated time must not pass between its start and
+ * that of a task, nor between its interrupt and its end, nor during a job. The exception is a wait for a write of checkpoints
+ * or for simulated time.
  */
 final class TaskThread extends Thread {
 
@@ -19,11 +20,19 @@ final class TaskThread extends Thread {
     private final Time realTime;
     private final CountDownLatch started = new CountDownLatch(1);
     private volatile boolean mustEnd;
+    private volatile CompletableFuture<Boolean> sleep = CompletableFuture.completedFuture(true);
     private volatile CompletableFuture<?> awaited = CompletableFuture.completedFuture(null);
 
     TaskThread(Runnable job, Time realTime) {
         super(job);
         this.realTime = realTime;
+    }
+
+    static TaskThread ofJob(Runnable job, Time realTime) {
+        TaskThread thread = new TaskThread(job, realTime);
+        thread.mustEnd = true;
+        thread.setStarted();
+        return thread;
     }
 
     /** The client has decided whether the task may start. */
@@ -37,14 +46,27 @@ final class TaskThread extends Thread {
         realTime.get(result, POLL);
     }
 
+    /** Blocks this thread until simulated time has passed. */
+    void sleep(VirtualTime time, Duration duration) throws InterruptedException {
+        CompletableFuture<Boolean> slept = new CompletableFuture<>();
+        time.add(duration, () -> slept.complete(true));
+        sleep = slept;
+        if (isInterrupted() || !slept.join()) {
+            slept.complete(false);
+            Thread.interrupted();
+            throw new InterruptedException("the sleep was interrupted");
+        }
+    }
+
     @Override
     public void interrupt() {
         mustEnd = true;
         super.interrupt();
+        sleep.complete(false);
     }
 
     private boolean runs() {
-        return isAlive() && awaited.isDone();
+        return isAlive() && awaited.isDone() && sleep.isDone();
     }
 
     /**
@@ -66,10 +88,10 @@ final class TaskThread extends Thread {
                     join(POLL.toMillis());
                 }
                 if (runs()) {
-                    throw new IllegalStateException("the task of whilePrimary on the thread " + getName()
-                            + " was interrupted, because it must stop, and still runs after " + MAX_WAIT.toSeconds()
-                            + " s of real time. Let it return when it is interrupted. To test an application that"
-                            + " stops slowly, use a PrimaryListener that calls advance() in onStandby");
+                    throw new IllegalStateException("the thread " + getName() + " still runs after "
+                            + MAX_WAIT.toSeconds()
+                            + " s of real time. A job must end, and a task must return when it is"
+                            + " interrupted. To test one that is slow, let it call cluster.sleep()");
                 }
             }
             return !isAlive();

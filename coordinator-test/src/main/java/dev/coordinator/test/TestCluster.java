@@ -1,7 +1,5 @@
 package dev.coordinator.test;
 
-import dev.coordinator.client.CheckpointException;
-import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Command;
@@ -15,6 +13,7 @@ import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -48,13 +46,16 @@ import java.util.stream.Collectors;
  * would, and return when all listeners have returned. So a test needs no waiting, and has the same result each time. To
  * simulate a slow listener, call {@link #advance} inside it.
  *
- * <p>Time also passes if the test calls {@code waitForRole} or a wrapped job before the instance knows its role. On
+ * <p>Time also passes if the test calls {@code waitForRole} before the instance knows its role. On
  * another thread, that call waits up to 10 s for the test to move the time. The Spring starter doesn't wait for the role
  * in this cluster.
  *
  * <p>Tasks of {@link dev.coordinator.client.Membership#whilePrimary} have threads of their own and run in real time.
  * When {@code advance} returns, tasks that may run have been started, and those that must stop have ended. Wait for
  * anything that they do in between, for example with a {@link java.util.concurrent.BlockingQueue}.
+ *
+ * <p>Scheduled jobs follow the simulated clock, {@link #now}. Time stands still while a job runs, so the runs that were due
+ * have ended when {@code advance} returns. To simulate a long run, let the job call {@link #sleep}.
  *
  * <p>Each name stands for one process of the application with one client. Use the cluster on one thread.
  */
@@ -119,10 +120,28 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
             throw new IllegalArgumentException("time can't go back: " + duration);
         }
         if (Thread.currentThread() instanceof TaskThread) {
-            throw new IllegalStateException("a task of whilePrimary runs in real time and can't call advance()."
-                    + " To test an application that stops slowly, use a PrimaryListener");
+            throw new IllegalStateException("a task or a job can't call advance(). To let it take time, call sleep()");
         }
         time.run(duration, () -> false);
+    }
+
+    /** Returns the simulated wall clock, by which jobs are due. It begins at 2000-01-01T00:00:00Z. */
+    public Instant now() {
+        return time.instant();
+    }
+
+    /**
+     * Blocks a job or a task until the test has advanced the time by this much.
+     *
+     * @throws InterruptedException if the client interrupts the thread meanwhile
+     * @throws IllegalStateException on any other thread
+     */
+    public void sleep(Duration duration) throws InterruptedException {
+        if (!(Thread.currentThread() instanceof TaskThread thread)) {
+            throw new IllegalStateException(
+                    "only a job or a task can call sleep(). A test or a listener calls advance()");
+        }
+        thread.sleep(time, duration);
     }
 
     /**
@@ -160,7 +179,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     public void setCheckpoints(String pool, Map<String, String> values) {
         requireNodes();
         Command update =
-                new Command.UpdateCheckpoints(new PoolName(pool), withRoom(pool, values), false, Requester.NONE);
+                new Command.UpdateCheckpoints(new PoolName(pool), new TreeMap<>(values), false, Requester.NONE);
         CommandResult result = node.decide(update);
         if (result instanceof CommandResult.Rejected rejected && rejected.reason() == RejectionReason.UNKNOWN_POOL) {
             node.decide(new Command.SetPoolSettings(new PoolName(pool), KEEPS_POOL, Requester.NONE));
@@ -168,30 +187,6 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         }
         if (result instanceof CommandResult.Rejected rejected) {
             throw new IllegalArgumentException("the cluster rejects these checkpoints: " + describe(rejected));
-        }
-    }
-
-    /** Replaces the records of running jobs with other text of the same size, because a leader never shortens them. */
-    private static Map<String, String> hideRunningJobs(Map<String, String> checkpoints) {
-        Map<String, String> hidden = new TreeMap<>(checkpoints);
-        hidden.replaceAll((name, text) -> text.contains("\"result\":\"running\"") ? text.replace('{', '?') : text);
-        return hidden;
-    }
-
-    /** Adds the records of jobs that the leader of a real cluster would shorten, so that the values fit. */
-    private SortedMap<String, String> withRoom(String pool, Map<String, String> values) {
-        Map<String, String> stored = hideRunningJobs(checkpoints(pool));
-        Map<String, String> written = hideRunningJobs(values);
-        SortedMap<String, String> changes = new TreeMap<>(values);
-        try {
-            new Checkpoints(stored, false).with(written).values().forEach((name, value) -> {
-                if (!value.equals(written.getOrDefault(name, stored.get(name)))) {
-                    changes.put(name, value);
-                }
-            });
-            return changes;
-        } catch (CheckpointException rejectedByTheRulesToo) {
-            return changes;
         }
     }
 
@@ -321,6 +316,11 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         }
     }
 
+    /** Applies an operator's request, and doesn't wait for its effect. */
+    CommandResult operate(String pool, Operation operation) {
+        return node.operate(new PoolName(pool), operation);
+    }
+
     private void makePrimary(SimulatedProcess process, SimulatedNode.PoolInstance instance) {
         if (node.primary(instance.pool()).filter(process::equals).isPresent()) {
             return;
@@ -386,14 +386,17 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     }
 
     private void record(Change change) {
-        record("%s %s cause=%s%s%s%s"
+        record("%s %s cause=%s%s%s%s%s"
                 .formatted(
                         change.pool().value(),
                         change.kind(),
                         change.cause(),
                         change.from().map(id -> " from=" + id.value()).orElse(""),
                         change.to().map(id -> " to=" + id.value()).orElse(""),
-                        change.epoch() == 0 ? "" : " epoch=" + change.epoch()));
+                        change.epoch() == 0 ? "" : " epoch=" + change.epoch(),
+                        change.job()
+                                .map(run -> " job=" + run.job() + " " + run.outcome())
+                                .orElse("")));
     }
 
     private void record(String event) {

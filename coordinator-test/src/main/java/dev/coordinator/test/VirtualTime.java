@@ -2,6 +2,7 @@ package dev.coordinator.test;
 
 import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -14,6 +15,7 @@ import java.util.function.BooleanSupplier;
  */
 final class VirtualTime {
 
+    private static final Instant START = Instant.parse("2000-01-01T00:00:00Z");
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final ReentrantLock running = new ReentrantLock();
@@ -34,6 +36,10 @@ final class VirtualTime {
 
     long nanos() {
         return nanos;
+    }
+
+    Instant instant() {
+        return START.plusNanos(nanos);
     }
 
     void add(Duration delay, Runnable action) {

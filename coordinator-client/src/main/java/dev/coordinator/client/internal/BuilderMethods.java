@@ -8,13 +8,13 @@ import java.lang.invoke.MethodHandles;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Methods of the {@link CoordinatorBuilder} that aren't public, for {@link ClientTime} and {@link SimulatedClient}. */
 public record BuilderMethods(
         BiFunction<CoordinatorBuilder, Time, CoordinatorBuilder> time,
-        Supplier<CoordinatorBuilder> standalone,
+        LongFunction<CoordinatorBuilder> standalone,
         Function<SimulationContext, Coordinator> simulated) {
 
     private static volatile @Nullable BuilderMethods registered;

@@ -22,6 +22,7 @@ public final class SimulatedClient {
      *     not rely on a lease any more
      * @param callbacks calls the application's listeners
      * @param taskThreads creates the threads that run tasks of the primary
+     * @param jobThreads creates the threads that run scheduled jobs
      * @param stateStore replaces the state directories
      * @param seed of the random numbers that spread the requests of many clients
      */
@@ -30,6 +31,7 @@ public final class SimulatedClient {
             EventLoop eventLoop,
             Executor callbacks,
             ThreadFactory taskThreads,
+            ThreadFactory jobThreads,
             Network network,
             StateStore stateStore,
             long seed) {}

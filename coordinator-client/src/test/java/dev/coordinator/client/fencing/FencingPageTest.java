@@ -21,11 +21,9 @@ final class FencingPageTest {
     private static final String TESTS = "dev/coordinator/client";
 
     /** It needs Quarkus, so a system test builds it. */
-    private static final Path QUARKUS_JOB =
-            MODULE.resolveSibling("coordinator-system-tests/src/test/applications/quarkus/InvoiceJob.java");
-
     private static final String SOURCE =
             "class A {\n    // region b\n    int c() {\n        return 1;\n    }\n    // endregion\n}\n";
+
     private static final String BLOCK = "<!-- A.java: b -->\n```java\nint c() {\n    return 1;\n}\n```\n";
 
     /** {@code -Ddocs=write} updates the pages with the tested code. */
@@ -52,9 +50,6 @@ final class FencingPageTest {
                     }
                 }
             }
-        }
-        if (names.equals("guide/java.md")) {
-            regions.putAll(DocumentedPage.regions("InvoiceJob.java", Files.readString(QUARKUS_JOB)));
         }
         StringBuilder text = new StringBuilder();
         for (String name : Pattern.compile(" ").splitAsStream(names).toList()) {

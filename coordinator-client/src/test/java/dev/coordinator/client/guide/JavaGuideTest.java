@@ -1,19 +1,25 @@
 package dev.coordinator.client.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.FakeNode;
+import dev.coordinator.client.JobRun;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.Schedule;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,29 +102,26 @@ final class JavaGuideTest {
     }
 
     @Test
-    void interruptedJobOutlastsItsChild() throws Exception {
-        ProcessBuilder exportCommand = new ProcessBuilder("cat");
-        try (Coordinator coordinator = Coordinator.connect(nodes)) {
-            Membership billing = coordinator.join(Member.of("billing", "billing-1"));
-            await().until(billing::isPrimary);
-            List<ProcessHandle> others = ProcessHandle.current().children().toList();
-            Thread.currentThread().interrupt();
-            // region child
-            billing.runIfPrimary(epoch -> {
-                Process export = exportCommand.start();
-                try {
-                    export.waitFor();
-                } catch (InterruptedException mustStop) {
-                    export.destroy();
-                    export.onExit().join(); // no interrupt ends this wait
-                }
+    void jobGetsItsDueTimeAndItsEpoch() {
+        try (Coordinator coordinator = Coordinator.standalone()) {
+            Membership billing = coordinator.join(Member.of("billing"));
+            // region job
+            Schedule often = Schedule.delay(Duration.ofMinutes(5)).timeLimit(Duration.ofMinutes(1));
+            billing.schedule("reminders", often, () -> {
+                JobRun run = JobRun.current();
+                sendReminders(run.due(), run.epoch());
             });
             // endregion
-            assertThat(Thread.interrupted())
-                    .as("the job has received the interrupt")
-                    .isFalse();
-            assertThat(ProcessHandle.current().children()).isSubsetOf(others);
+            await().until(() ->
+                    done.contains("reminders " + billing.fencingToken().orElse(0)));
         }
+    }
+
+    private void sendReminders(Instant due, Epoch epoch) {
+        assertThat(due)
+                .as("in microseconds, the epoch is the time of the start")
+                .isCloseTo(Instant.EPOCH.plus(epoch.number(), ChronoUnit.MICROS), within(3, ChronoUnit.MINUTES));
+        done.add("reminders " + epoch);
     }
 
     private final class Scheduler {

@@ -51,6 +51,14 @@ public final class JobChannel {
     private JobReport delivered = current;
     private ReceivedRequests received = new ReceivedRequests(0, JobRequests.getDefaultInstance());
 
+    /** Of the jobs; 0 unless they were described all at once. */
+    private long revision;
+
+    private long storedRevision;
+    private long latestCompleteSeq;
+    private boolean hasDescribedJobs;
+    private boolean hasJobRoom;
+
     /** @param sender receives each new report, in order */
     public JobChannel(Consumer<JobReport> sender) {
         this.sender = sender;
@@ -65,6 +73,29 @@ public final class JobChannel {
         if (!job.equals(jobs.put(job.getName(), job))) {
             send();
         }
+    }
+
+    /** Replaces all jobs. Reports then leave out a list that the cluster has stored, and responses leave out the records. */
+    public synchronized void describeAll(List<JobDescription> all) {
+        jobs.clear();
+        all.forEach(job -> jobs.put(job.getName(), job));
+        revision++;
+        send();
+    }
+
+    /** Whether the cluster has responded to a report of {@link #describeAll}, so that {@link #hasJobRoom} is known. */
+    public synchronized boolean hasDescribedJobs() {
+        return hasDescribedJobs;
+    }
+
+    /** Whether the records of jobs have room of their own. Only such a cluster confirms a revision. */
+    public synchronized boolean hasJobRoom() {
+        return hasJobRoom;
+    }
+
+    /** Whether this many incidents can be reported without dropping one. */
+    public synchronized boolean hasRoomFor(int count) {
+        return incidents.size() + count <= JobReportLimits.MAX_INCIDENTS;
     }
 
     /** Reports the incident until the cluster has received it. If too many wait, the oldest is dropped. */
@@ -100,9 +131,14 @@ public final class JobChannel {
     }
 
     private void send() {
+        long sentRevision = jobs.isEmpty() ? 0 : revision;
+        boolean isStored = sentRevision != 0 && sentRevision == storedRevision;
         JobReport report = JobReport.newBuilder()
-                .addAllJobs(
-                        jobs.values().stream().limit(JobReportLimits.MAX_JOBS).toList())
+                .addAllJobs(jobs.values().stream()
+                        .limit(isStored ? 0 : JobReportLimits.MAX_JOBS)
+                        .toList())
+                .setRevision(sentRevision)
+                .setOmitRecords(sentRevision != 0)
                 .addAllIncidents(incidents)
                 .addAllProblems(problems())
                 .build();
@@ -134,6 +170,11 @@ public final class JobChannel {
         }
     }
 
+    /** Called by the membership for each check-in that isn't a renewal. Only its response shows the stored revision. */
+    public synchronized void sentComplete(long seq) {
+        latestCompleteSeq = seq;
+    }
+
     /** Called by the membership for each response, before anything else sees its result. */
     public synchronized void responded(CheckInResponse response) {
         long seq = response.getSeq();
@@ -144,8 +185,15 @@ public final class JobChannel {
         boolean wasApplied = response.getRole() != Role.ROLE_SUPERSEDED && response.getNonce() == 0;
         JobReport report = inFlight.get(seq);
         inFlight.headMap(seq, true).clear();
+        long confirmed = response.getJobReportRevision();
+        if (wasApplied && confirmed != storedRevision && (confirmed != 0 || seq == latestCompleteSeq)) {
+            storedRevision = confirmed;
+            hasJobRoom |= confirmed != 0;
+            send();
+        }
         if (wasApplied && report != null) {
             delivered = report;
+            hasDescribedJobs |= report.getRevision() != 0;
             incidents.removeAll(report.getIncidentsList());
             send();
         }

@@ -13,9 +13,6 @@ import dev.coordinator.job.internal.JobPlanner.JobStep;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.job.internal.JobReportLimits;
-import dev.coordinator.job.internal.LostRuns;
-import dev.coordinator.job.internal.LostRuns.InterruptedRun;
-import dev.coordinator.job.internal.LostRuns.MissedRuns;
 import dev.coordinator.job.internal.PastRuns;
 import dev.coordinator.job.internal.PastRuns.PastRun;
 import dev.coordinator.job.internal.PendingRequests;
@@ -269,7 +266,7 @@ public final class JobRunner {
         reports = step.reports();
         // An interruption is certain, and travels with the write. Which runs are missed is decided only by its success.
         Map<Boolean, List<JobIncident>> byCertainty = step.incidents().stream()
-                .map(this::incident)
+                .map(lost -> JobIncidents.of(job.name(), lost).build())
                 .collect(Collectors.partitioningBy(
                         incident -> incident.getKind() == JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED));
         byCertainty.getOrDefault(true, List.of()).forEach(incident -> channel.report(withInstance(incident, earlier)));
@@ -318,27 +315,8 @@ public final class JobRunner {
                 incident(membership, started.orElseThrow().run().due(), mishap).build());
     }
 
-    private JobIncident incident(LostRuns lost) {
-        return switch (lost) {
-            case InterruptedRun(long due) ->
-                incident(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED, due).build();
-            case MissedRuns(long firstDue, long lastDue, int count) ->
-                incident(JobIncidentKind.JOB_INCIDENT_KIND_MISSED, lastDue)
-                        .setFirstDue(Timestamp.newBuilder().setSeconds(firstDue))
-                        .setRuns(count)
-                        .build();
-        };
-    }
-
-    private JobIncident.Builder incident(JobIncidentKind kind, long due) {
-        return JobIncident.newBuilder()
-                .setJob(job.name())
-                .setKind(kind)
-                .setDue(Timestamp.newBuilder().setSeconds(due));
-    }
-
     private JobIncident.Builder incident(Membership membership, long due, Mishap mishap) {
-        JobIncident.Builder incident = incident(mishap.kind(), due)
+        JobIncident.Builder incident = JobIncidents.of(job.name(), mishap.kind(), due)
                 .setInstanceId(membership.member().instanceId())
                 .setErrorOutput(JobReportLimits.lastOf(mishap.errorOutput(), JobReportLimits.MAX_ERROR_OUTPUT));
         mishap.exitStatus().ifPresent(incident::setExitStatus);

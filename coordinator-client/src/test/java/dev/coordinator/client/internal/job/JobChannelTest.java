@@ -7,13 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.JobDescription;
 import dev.coordinator.v1.JobReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The problems of a host in the report of a membership. */
+/** The jobs and the problems of a host in the report of a membership. */
 final class JobChannelTest {
 
     private final List<JobReport> sent = new ArrayList<>();
@@ -47,6 +48,33 @@ final class JobChannelTest {
         channel.responded(CheckInResponse.newBuilder().setSeq(1).build());
 
         assertThat(channel.isDelivered()).isTrue();
+    }
+
+    @Test
+    void theListOfJobsIsLeftOutWhileTheClusterHasIt() {
+        channel.describeAll(List.of(JobDescription.newBuilder().setName("bill").build()));
+        assertThat(sent.getLast().getJobsCount()).isOne();
+
+        checkIn(1, true, sent.getLast().getRevision());
+        assertThat(sent.getLast().getJobsCount()).isZero();
+        assertThat(channel.hasJobRoom()).isTrue();
+
+        checkIn(2, false, 0);
+        assertThat(sent.getLast().getJobsCount()).isZero();
+
+        checkIn(3, true, 0);
+        assertThat(sent.getLast().getJobsCount()).isOne();
+    }
+
+    private void checkIn(long seq, boolean isComplete, long confirmedRevision) {
+        channel.sent(seq, sent.getLast());
+        if (isComplete) {
+            channel.sentComplete(seq);
+        }
+        channel.responded(CheckInResponse.newBuilder()
+                .setSeq(seq)
+                .setJobReportRevision(confirmedRevision)
+                .build());
     }
 
     private List<String> texts() {

@@ -1,0 +1,234 @@
+package dev.coordinator.client;
+
+import dev.coordinator.client.internal.WorkReporter;
+import dev.coordinator.client.internal.job.DeclaredJob;
+import dev.coordinator.client.internal.job.GuardedRun;
+import dev.coordinator.client.internal.job.JobChannel.ReceivedRequests;
+import dev.coordinator.client.internal.job.JobScheduler;
+import dev.coordinator.job.internal.JobDefinition;
+import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
+import dev.coordinator.job.internal.JobReportLimits;
+import dev.coordinator.v1.FailingPart;
+import dev.coordinator.v1.JobDescription;
+import dev.coordinator.v1.JobRequests;
+import dev.coordinator.v1.ScheduleText;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * Scheduler of a membership: keeps the declared jobs, has a {@link JobTerm} while the instance is primary, and reports both to
+ * the cluster. Only the public methods may be called outside the event loop.
+ */
+final class DefaultJobScheduler implements JobScheduler {
+
+    private static final int MAX_FAILING_PARTS = 8;
+    private static final int MAX_NAME = 128;
+    private static final int MAX_REASON = 256;
+
+    private final JobContext context;
+    private final RunGate gate;
+    private final WorkReporter reporter;
+
+    /** These three are guarded by this object. */
+    private final Map<String, DeclaredJob> declared = new LinkedHashMap<>();
+
+    private boolean hasNewDeclarations;
+    private boolean hasEnded;
+
+    private volatile List<BrokenPart> otherBrokenParts = List.of();
+    private Optional<JobTerm> term = Optional.empty();
+    private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+    private long requestsSeq;
+    private long requestsNanos;
+    private String reportedAwaitedJob = "";
+    private List<BrokenPart> reportedParts = List.of();
+
+    DefaultJobScheduler(JobContext context, WorkReporter reporter) {
+        this.context = context;
+        this.gate = context.gate();
+        this.reporter = reporter;
+    }
+
+    @Override
+    public synchronized Registration add(DeclaredJob job) {
+        if (declared.containsKey(JobDefinition.checkName(job.name()))) {
+            throw new IllegalArgumentException("there is already a job with the name '" + job.name() + "'");
+        }
+        if (hasEnded) {
+            throw new IllegalStateException("the membership has ended: " + context.instance());
+        }
+        if (declared.size() == JobReportLimits.MAX_JOBS) {
+            throw new IllegalStateException("a pool has at most " + JobReportLimits.MAX_JOBS + " jobs");
+        }
+        declared.put(job.name(), job);
+        declarationsChanged();
+        AtomicBoolean isClosed = new AtomicBoolean();
+        return () -> {
+            if (!isClosed.getAndSet(true)) {
+                remove(job);
+            }
+        };
+    }
+
+    private synchronized void remove(DeclaredJob job) {
+        declared.remove(job.name());
+        declarationsChanged();
+    }
+
+    private void declarationsChanged() {
+        if (!hasNewDeclarations) {
+            hasNewDeclarations = true;
+            context.wake().run();
+        }
+    }
+
+    @Override
+    public Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit) {
+        Run.Subject call = new Run.Subject(name, OptionalLong.empty(), timeLimit);
+        return gate.admitted().flatMap(epoch -> gate.begin(epoch, call));
+    }
+
+    @Override
+    public void setOpen(boolean isOpen) {
+        gate.setOpen(isOpen);
+    }
+
+    @Override
+    public CompletableFuture<Void> runsEnded() {
+        return gate.allEnded();
+    }
+
+    @Override
+    public void setBrokenParts(List<BrokenPart> parts) {
+        otherBrokenParts = List.copyOf(parts);
+        context.wake().run();
+    }
+
+    /** Returns whether the work may stop for a move that the cluster has requested. */
+    boolean mayStepDown() {
+        followRequests(true);
+        return !gate.delaysMove();
+    }
+
+    /** Takes the next step. Call it after each change of the membership, and at {@link #untilNextStep}. */
+    void update(MembershipSnapshot snapshot, boolean isAskedToStepDown) {
+        Optional<Epoch> held = snapshot.held().map(LocalLease.HeldLease::epoch);
+        followRequests(isAskedToStepDown);
+        gate.interruptOverdue(held);
+        followDeclarations(held);
+        term.ifPresent(current -> current.update(snapshot.checkpoints()));
+        reportAwaitedJob(isAskedToStepDown);
+        reportBrokenParts();
+        if (!settled.isDone() && isSettled()) {
+            settled.complete(null);
+        }
+    }
+
+    private void followRequests(boolean isAskedToStepDown) {
+        ReceivedRequests received = context.channel().requests();
+        if (received.seq() != requestsSeq) {
+            requestsSeq = received.seq();
+            requestsNanos = context.time().nanoTime();
+        }
+        JobRequests requests = received.requests();
+        boolean isHeld = context.time().since(requestsNanos).toMillis() < requests.getHoldForMs();
+        gate.follow(isAskedToStepDown || isHeld, requests);
+    }
+
+    private synchronized void followDeclarations(Optional<Epoch> held) {
+        boolean isNewTerm = !term.map(JobTerm::epoch).equals(held);
+        if (isNewTerm) {
+            term = held.map(epoch -> new JobTerm(epoch, context));
+        }
+        if (isNewTerm || hasNewDeclarations) {
+            term.ifPresent(current -> current.declare(declared));
+        }
+        if (hasNewDeclarations) {
+            hasNewDeclarations = false;
+            context.channel()
+                    .describeAll(declared.values().stream()
+                            .map(DefaultJobScheduler::describe)
+                            .toList());
+        }
+    }
+
+    private static JobDescription describe(DeclaredJob job) {
+        AnnouncedSchedule schedule = job.definition().announced();
+        return JobDescription.newBuilder()
+                .setName(job.name())
+                .setSchedule(ScheduleText.newBuilder().setText(schedule.text()).setTimeZone(schedule.zone()))
+                .setTimeLimitMs(job.timeLimit().orElse(Duration.ZERO).toMillis())
+                .setStoppable(true)
+                .build();
+    }
+
+    private void reportAwaitedJob(boolean isAskedToStepDown) {
+        List<Run> awaited = isAskedToStepDown ? gate.running() : List.of();
+        String name = awaited.isEmpty()
+                ? ""
+                : JobReportLimits.firstOf(awaited.getFirst().subject().name(), MAX_NAME);
+        if (!name.equals(reportedAwaitedJob)) {
+            reportedAwaitedJob = name;
+            reporter.update(report -> report.setAwaitedJob(name));
+        }
+    }
+
+    private void reportBrokenParts() {
+        List<BrokenPart> parts = term.stream()
+                .flatMap(current -> Stream.concat(otherBrokenParts.stream(), current.brokenParts().stream()))
+                .limit(MAX_FAILING_PARTS)
+                .toList();
+        if (!parts.equals(reportedParts)) {
+            reportedParts = parts;
+            List<FailingPart> messages =
+                    parts.stream().map(DefaultJobScheduler::describe).toList();
+            reporter.update(report -> report.clearFailingParts().addAllFailingParts(messages));
+        }
+    }
+
+    private static FailingPart describe(BrokenPart part) {
+        String name = JobReportLimits.firstOf(part.name(), MAX_NAME);
+        FailingPart.Builder message =
+                FailingPart.newBuilder().setReason(JobReportLimits.firstOf(part.reason(), MAX_REASON));
+        return (part.isJob() ? message.setJob(name) : message.setMember(name)).build();
+    }
+
+    /** Returns the time until a job is due or a time limit ends. A holder updates the scheduler each second in any case. */
+    Optional<Duration> untilNextStep() {
+        return Stream.concat(
+                        term.flatMap(JobTerm::untilNextDue).stream(),
+                        gate.running().stream()
+                                .flatMap(run -> run.timeLeft(context.time().nanoTime()).stream()))
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Completes when the runs have ended, and their ends are recorded. Call it when no run is admitted any more. */
+    CompletableFuture<Void> stopped() {
+        if (settled.isDone() && !isSettled()) {
+            settled = new CompletableFuture<>();
+        }
+        return CompletableFuture.allOf(settled, gate.allEnded());
+    }
+
+    private boolean isSettled() {
+        return term.map(JobTerm::isSettled).orElse(true);
+    }
+
+    /** The membership has ended. */
+    void end() {
+        synchronized (this) {
+            hasEnded = true;
+        }
+        term = Optional.empty();
+        gate.interruptOverdue(Optional.empty());
+        settled.complete(null);
+    }
+}

@@ -1,0 +1,134 @@
+package dev.coordinator.client;
+
+import dev.coordinator.client.internal.JobCalls;
+import dev.coordinator.client.internal.job.GuardedRun;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Run of a job or of another guarded call, which {@link RunGate} has admitted. Thread-safe. */
+final class Run implements GuardedRun {
+
+    /** Why the client interrupts a run. */
+    enum Interruption {
+        TIME_LIMIT("its time limit has ended"),
+        OPERATOR("an operator has stopped it"),
+        URGENT_MOVE("the lease must move now"),
+        LEASE_ENDED("its lease has ended");
+
+        final String text;
+
+        Interruption(String text) {
+            this.text = text;
+        }
+    }
+
+    /** @param due in seconds; empty for a call that has no record */
+    record Subject(String name, OptionalLong due, Optional<Duration> timeLimit) {}
+
+    private final Subject subject;
+    private final Epoch epoch;
+    private final long beginNanos;
+    private final ChildProcesses.Watch children;
+    private final Consumer<Run> onEnd;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private volatile Optional<Thread> thread = Optional.of(Thread.currentThread());
+    private volatile Optional<Interruption> interruption = Optional.empty();
+    private volatile Optional<Throwable> failure = Optional.empty();
+    private boolean isEnding;
+
+    Run(Subject subject, Epoch epoch, long beginNanos, ChildProcesses.Watch children, Consumer<Run> onEnd) {
+        this.subject = subject;
+        this.epoch = epoch;
+        this.beginNanos = beginNanos;
+        this.children = children;
+        this.onEnd = onEnd;
+    }
+
+    Subject subject() {
+        return subject;
+    }
+
+    @Override
+    public Epoch epoch() {
+        return epoch;
+    }
+
+    Duration age(long nowNanos) {
+        return Duration.ofNanos(nowNanos - beginNanos);
+    }
+
+    /** Returns the rest of its time limit; empty if it has none, or was interrupted. */
+    Optional<Duration> timeLeft(long nowNanos) {
+        return subject.timeLimit().filter(_ -> !wasInterrupted()).map(limit -> limit.minus(age(nowNanos)));
+    }
+
+    Optional<Interruption> interruption() {
+        return interruption;
+    }
+
+    @Override
+    public boolean wasInterrupted() {
+        return interruption.isPresent();
+    }
+
+    Optional<Throwable> failure() {
+        return failure;
+    }
+
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    boolean isOnCurrentThread() {
+        return thread.filter(Thread.currentThread()::equals).isPresent();
+    }
+
+    /** Interrupts the run once. Returns whether this call has done that. */
+    synchronized boolean interrupt(Interruption cause) {
+        if (isEnding || wasInterrupted()) {
+            return false;
+        }
+        interruption = Optional.of(cause);
+        thread.ifPresent(running -> {
+            children.beforeInterrupt();
+            running.interrupt();
+        });
+        return true;
+    }
+
+    @Override
+    public synchronized void leaveThread() {
+        if (thread.isPresent()) {
+            children.collect();
+            if (wasInterrupted() && isOnCurrentThread()) {
+                Thread.interrupted(); // The next task of this thread must not receive the interrupt.
+            }
+            thread = Optional.empty();
+        }
+    }
+
+    @Override
+    public void end(Optional<Throwable> thrown) {
+        synchronized (this) {
+            if (isEnding) {
+                return;
+            }
+            isEnding = true;
+            failure = thrown;
+            leaveThread();
+        }
+        onEnd.accept(this);
+        ended.complete(null);
+    }
+
+    /** Ends a run that has called {@link System#exit}. That call never returns, and waits for the shutdown hooks. */
+    void endIfExiting() {
+        if (thread.filter(JobCalls::isExiting).isPresent()) {
+            end(Optional.of(new IllegalStateException("the run has called System.exit")));
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.coordinator.client.internal.job;
+
+import dev.coordinator.job.internal.JobDefinition;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+
+/**
+ * Job for a {@link JobScheduler}.
+ *
+ * @param executor runs each start; empty: a new thread does. If it rejects a start, that is taken back and tried again
+ *     after a second. If it delays one, that is taken back as soon as no run is admitted
+ * @param body finds its run in {@link dev.coordinator.client.JobRun#current()}. If it returns a future, the run ends with
+ *     that
+ */
+public record DeclaredJob(
+        JobDefinition definition, Optional<Duration> timeLimit, Optional<Executor> executor, Callable<?> body) {
+
+    public String name() {
+        return definition.name();
+    }
+}

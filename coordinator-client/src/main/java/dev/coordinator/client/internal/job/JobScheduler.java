@@ -1,0 +1,55 @@
+package dev.coordinator.client.internal.job;
+
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Scheduler of a membership, which follows {@code docs/reference/job-protocol.md}. It also admits other guarded calls, by the
+ * same rules for interrupts, moves and shutdowns. Thread-safe; no method blocks.
+ */
+public interface JobScheduler {
+
+    /** Implemented by the memberships of the client library. */
+    interface SchedulerProvider {
+        JobScheduler jobScheduler();
+    }
+
+    /**
+     * Part of the work that keeps failing.
+     *
+     * @param reason all readers of the pool see it
+     */
+    record BrokenPart(String name, boolean isJob, String reason) {}
+
+    /** Returns the scheduler of a membership. An application's own implementation has none. */
+    static JobScheduler of(Membership membership) {
+        if (membership instanceof SchedulerProvider provider) {
+            return provider.jobScheduler();
+        }
+        throw new UnsupportedOperationException("this membership can't run jobs");
+    }
+
+    /**
+     * Adds a job. Closing the result removes it: a run in progress finishes, and the record stays.
+     *
+     * @throws IllegalArgumentException if its name is invalid or taken
+     * @throws IllegalStateException if the membership has 1,000 jobs, or has ended
+     */
+    Registration add(DeclaredJob job);
+
+    /** Begins a guarded call on this thread, which has no record; empty if no run is admitted now. */
+    Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit);
+
+    /** While the scheduler isn't open, no job starts and no call is admitted. It is open at first. */
+    void setOpen(boolean isOpen);
+
+    /** Completes when the runs and calls that are in progress now have ended. */
+    CompletableFuture<Void> runsEnded();
+
+    /** Replaces the parts that a primary reports beside its failing jobs, so that it gives way. */
+    void setBrokenParts(List<BrokenPart> parts);
+}
