@@ -54,13 +54,12 @@ final class JobRecords {
     }
 
     void read(Map<String, String> records) {
-        values.keySet().removeIf(name -> name.startsWith(JobNames.RECORD));
-        values.putAll(delivered.known().values());
+        values.keySet().removeIf(name -> name.startsWith(JobNames.RECORD) && !delivered.known().values().containsKey(name));
         values.putAll(records);
         hasChanged = true;
     }
 
-    /** Call it after a read has failed, and after a write whose outcome is unknown. */
+    /** Call it if a change may have been missed, as after a write whose outcome is unknown. */
     void distrust() {
         mustRead = true;
     }

@@ -82,7 +82,8 @@ final class JobTerm {
 
     /** Takes the next step. Call it after each response, after each end of a run, and at {@link #untilNextDue}. */
     void update(EpochCheckpoints checkpoints) {
-        if (jobs.isEmpty()) {
+        if (jobs.isEmpty() && request.isEmpty()) {
+            records.distrust();
             return;
         }
         long before = now;
