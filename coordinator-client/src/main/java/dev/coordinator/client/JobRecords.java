@@ -54,7 +54,9 @@ final class JobRecords {
     }
 
     void read(Map<String, String> records) {
-        values.keySet().removeIf(name -> name.startsWith(JobNames.RECORD) && !delivered.known().values().containsKey(name));
+        values.keySet()
+                .removeIf(name -> name.startsWith(JobNames.RECORD)
+                        && !delivered.known().values().containsKey(name));
         values.putAll(records);
         hasChanged = true;
     }
