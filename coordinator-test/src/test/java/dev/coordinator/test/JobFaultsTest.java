@@ -10,6 +10,7 @@ import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.internal.job.JobRunner;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobSchedule;
+import dev.coordinator.lease.JobRoom;
 import dev.coordinator.testing.ForwardingTime;
 import dev.coordinator.testing.JobLedger;
 import dev.coordinator.testing.ManualTime;
@@ -107,17 +108,16 @@ final class JobFaultsTest {
 
     @Test
     void withoutRoomForItsRecordAJobReportsThatOnceAndRunsWhenThereIsRoom() {
-        Membership filler = cluster.client("filler").join(Member.of(POOL, "filler"));
-        pass(100);
-        var _ = filler.writeCheckpointsAsync(filler.lease().orElseThrow().epoch(), Map.of("other", "x".repeat(4_080)));
-        filler.close();
+        for (int i = 0; i < JobRoom.MAX_JOBS; i++) {
+            cluster.setCheckpoints(POOL, Map.of("job/other-" + i, "{\"next\":1}"));
+        }
         JobInstance instance = new JobInstance("a", Duration.ZERO);
         instances.add(instance);
         pass(20_000);
         assertThat(ledger.doneCount()).isZero();
         assertThat(log).singleElement().asString().contains("no run starts", "job/tick", "TOO_LARGE");
 
-        var _ = instance.membership.writeCheckpointsAsync(instance.epoch.orElseThrow(), Map.of("other", ""));
+        var _ = instance.membership.writeCheckpointsAsync(instance.epoch.orElseThrow(), Map.of("job/other-0", ""));
         pass(20_000);
         assertThat(ledger.doneCount()).isPositive();
     }

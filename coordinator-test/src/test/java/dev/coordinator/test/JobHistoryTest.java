@@ -1,9 +1,7 @@
 package dev.coordinator.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the records of hourly jobs keep for operators, and how much room that takes. One instance runs them all. */
+/** What the records of hourly jobs keep for operators, in room of their own. One instance runs them all. */
 final class JobHistoryTest {
 
     private static final String POOL = "nightly";
@@ -78,116 +76,27 @@ final class JobHistoryTest {
         runAll(0);
         assertThat(record()).doesNotContain("\"failed\",").contains("\"failed\":1");
         assertThat(Pattern.compile("host-1").matcher(record()).results().count())
-                .isEqualTo(jobs == 1 ? 10 : 5);
+                .isEqualTo(10);
     }
 
     @Test
-    void listsOfRunsMakeRoomForAsManyJobsAsAPoolCanHave() {
+    void theLargestCheckpointsOfTheApplicationFitBesideFullRecords() {
         addJobs(3);
-        for (int hour = 0; hour < 12; hour++) {
-            runAll(hour % 2);
-        }
-        addJobs(29);
-
-        assertThat(runAll(1)).isEqualTo(32);
-        assertThat(runAll(0)).isEqualTo(32);
-        assertThat(log).isEmpty();
-    }
-
-    @Test
-    void listOfRunsMakesRoomForTheApplicationBeforeTheNextRun() {
-        addJobs(1);
         for (int hour = 0; hour < 10; hour++) {
             runAll(0);
         }
-        for (int bytes : new int[] {3_000, 3_950}) {
-            Future<?> write = membership.writeCheckpointsAsync(epoch, Map.of("cursor", "x".repeat(bytes)));
-            settle(runners.get(0), write);
-            advance(runners.get(0));
-            assertThat(cluster.checkpoints(POOL).get("cursor")).hasSize(bytes);
-        }
-
-        assertThat(runAll(1)).isEqualTo(1);
-        assertThat(log).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 8, 24})
-    void runningJobCanFillAllRoomThatTheFirstReleaseLeft(int jobs) {
-        addJobs(jobs);
-        for (int hour = 0; hour < 10; hour++) {
-            runAll(hour % 2 == 0 ? 7 : 0);
-        }
-        JobRunner runner = runners.get(0);
-        time.advance(Duration.ofHours(1));
-        assertThat(advance(runner)).isPresent();
-        Map<String, String> expected = withoutHistory();
-        int room = roomBeside(expected) - "cursor".length();
-
-        assertThatThrownBy(() -> membership.writeCheckpoints(epoch, Map.of("cursor", "x".repeat(room + 1))))
-                .isInstanceOfSatisfying(
-                        CheckpointException.class,
-                        e -> assertThat(e.reason()).isEqualTo(CheckpointException.Reason.TOO_LARGE));
-        assertThat(record()).contains("failedAt");
-        membership.writeCheckpoints(epoch, Map.of("cursor", "x".repeat(room)));
-
-        expected.put("cursor", "x".repeat(room));
-        assertThat(cluster.checkpoints(POOL)).isEqualTo(expected);
-        settle(runner, runner.finish(membership, epoch, 0));
-        assertThat(record()).contains("\"result\":\"ok\"");
-        assertThat(log).isEmpty();
-    }
-
-    @Test
-    void largestNumberOfCheckpointsFitsBesideARecord() {
-        addJobs(1);
-        for (int hour = 0; hour < 10; hour++) {
-            runAll(0);
-        }
+        String before = record();
         Map<String, String> own = new TreeMap<>();
-        for (int i = 10; i < 41; i++) {
-            own.put("k" + i, "ü".repeat(61));
+        for (int i = 10; i < 42; i++) {
+            own.put("k" + i, "x".repeat(125));
         }
 
-        assertThat(membership.checkpoints(epoch).with(own).values()).hasSize(32);
         membership.writeCheckpoints(epoch, own);
 
         assertThat(cluster.checkpoints(POOL)).containsAllEntriesOf(own);
-        assertThat(runAll(0)).isEqualTo(1);
-    }
-
-    @Test
-    void onlyThePrimaryTakesTheRoomOfARunningJobAndTheRunStillEnds() {
-        addJobs(1);
-        for (int hour = 0; hour < 10; hour++) {
-            runAll(0);
-        }
-        JobRunner runner = runners.get(0);
-        time.advance(Duration.ofHours(1));
-        assertThat(advance(runner)).isPresent();
-
-        Map<String, String> large = Map.of("cursor", "x".repeat(3_950));
-        assertThatThrownBy(() -> cluster.setCheckpoints(POOL, large)).hasMessageContaining("at most 4096 bytes");
-        membership.writeCheckpoints(epoch, large);
-        settle(runner, runner.finish(membership, epoch, 0));
-
-        assertThat(record()).contains("\"result\":\"ok\"");
-        assertThat(cluster.checkpoints(POOL).get("cursor")).hasSize(3_950);
+        assertThat(record()).isEqualTo(before);
+        assertThat(runAll(0)).isEqualTo(3);
         assertThat(log).isEmpty();
-    }
-
-    /** The checkpoints as release 1.0.0 would have written them. */
-    private Map<String, String> withoutHistory() {
-        Map<String, String> records = new TreeMap<>(cluster.checkpoints(POOL));
-        records.replaceAll((name, text) -> text.replaceAll(",\"(failed|runs)\":.*", "}"));
-        return records;
-    }
-
-    private static int roomBeside(Map<String, String> checkpoints) {
-        return 4_096
-                - checkpoints.entrySet().stream()
-                        .mapToInt(each -> (each.getKey() + each.getValue()).length())
-                        .sum();
     }
 
     @Test
