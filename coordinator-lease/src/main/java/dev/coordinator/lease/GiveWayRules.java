@@ -43,7 +43,7 @@ final class GiveWayRules {
             forgetSuccessors(pool);
         }
         return new Ranking(pool, context.now())
-                .chooseForGivingWay()
+                .chooseForGivingWay(context.idAllocator().rules())
                 .map(successor -> start(context, holder, successor, held, parts.getFirst()));
     }
 

@@ -29,7 +29,10 @@ public record GiveWayView(
         }
         return new GiveWayView(
                 parts,
-                !parts.isEmpty() && new Ranking(pool, now).chooseForGivingWay().isPresent(),
+                !parts.isEmpty()
+                        && new Ranking(pool, now)
+                                .chooseForGivingWay(RulesVersion.latest())
+                                .isPresent(),
                 Math.max(0, GiveWayRules.notBefore(pool).millisSince(now)),
                 now.millisSince(moves.last()) < RECENT_MILLIS ? latestMove(pool) : Optional.empty());
     }

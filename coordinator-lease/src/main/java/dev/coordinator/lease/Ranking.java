@@ -113,8 +113,10 @@ final class Ranking implements Comparator<Instance> {
      * Successor of a primary that gives way: the fresh candidate that has waited longest. Not one that is among the failed
      * terms or would refuse the start, because all the work would then stop for one of its parts.
      */
-    Optional<Instance> chooseForGivingWay() {
+    Optional<Instance> chooseForGivingWay(RulesVersion rules) {
         return candidates()
+                .filter(instance ->
+                        instance.attributes().work().failingParts().isEmpty() || !rules.isAtLeast(RulesVersion.V11))
                 .filter(instance ->
                         !pool.isPrimary(instance.id()) && instance.turns().failedEpoch() == 0)
                 .filter(instance -> instance.isFresh(now) && !DoubtRules.refusesStart(instance))

@@ -75,7 +75,8 @@ public enum RulesVersion {
      * The records of jobs and the requests for them have {@linkplain JobRoom room of their own}, and a primary can do
      * without the records. An instance reports up to 1,000 jobs with their schedules, and needn't repeat them. A primary
      * learns that it gives way, and that an operator has changed the checkpoints. A cordon outlasts the restart of an
-     * instance with a {@linkplain DefaultIds default id}. A development cluster can count its epochs from the clock.
+     * instance with a {@linkplain DefaultIds default id}. No primary gives way to an instance
+     * with a failing part. A development cluster can count its epochs from the clock.
      */
     V11(11);
 

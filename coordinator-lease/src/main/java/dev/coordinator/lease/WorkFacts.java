@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * What an instance reports about its work. Since version 10 of the rules. The caller limits its size.
  *
  * @param startedEpoch the latest epoch in which the work has started, or 0; empty if the work starts with its grant
- * @param failingParts they matter only while the instance is primary
+ * @param failingParts a primary with one gives way, but not to a standby with one
  * @param awaitedJob the running job for whose end a requested stop waits; empty if there is none
  * @param installed whether the host should run it until it is uninstalled, so that the pool must not forget the instance
  */

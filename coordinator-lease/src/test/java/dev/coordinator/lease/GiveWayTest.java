@@ -77,6 +77,18 @@ final class GiveWayTest {
         assertThat(scenario.a.holding(1).checksIn().answer().role()).isEqualTo(Role.DRAINING);
     }
 
+    @Test
+    void aPrimaryGivesWayOnlyToAStandbyWithoutAFailingPart() {
+        scenario.a.checksIn().isPrimary(1);
+        scenario.b.failing(JOB).checksIn();
+        scenario.a.failing(JOB).holding(1).checksIn().isPrimary(1);
+
+        scenario.c.checksIn();
+
+        assertThat(scenario.a.holding(1).checksIn().answer().role()).isEqualTo(Role.DRAINING);
+        assertThat(scenario.view().target()).contains(scenario.c.id());
+    }
+
     /** All instances check in on time. On the broken ones, the job fails once they have been primary for a while. */
     private void run(Duration time, Set<String> broken, Duration failsAfter) {
         for (long end = now + time.toMillis(); now < end; now += PoolScenario.INTERVAL) {

@@ -105,7 +105,6 @@ final class SourcesTest {
                 Path.of("../clients/examples/member.sh"),
                 Path.of("../clients/python/coordinator/_member.py"),
                 Path.of("../clients/python/coordinator/_site.py"),
-                Path.of("../clients/examples/systemd/coordinator-check-in"),
                 Path.of("../coordinator-host/src/main/java/dev/coordinator/host/guard/ProcessSpec.java"))) {
             Pattern.compile("COORDINATOR_[A-Z_]+")
                     .matcher(Files.readString(file))

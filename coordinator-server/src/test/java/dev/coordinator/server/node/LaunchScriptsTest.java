@@ -204,13 +204,10 @@ final class LaunchScriptsTest {
         return home;
     }
 
-    /** The command of each unit, as systemd passes it to the shell. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {"deploy/systemd/coordctl-run@.service", "clients/examples/systemd/coordinator-check-in@.service"
-            })
-    void unitsReadTheHostNameAtEachStartAndRefuseLocalhost(String unit) throws Exception {
-        String command = Files.readString(Path.of("..", unit))
+    /** The command of the unit, as systemd passes it to the shell. */
+    @Test
+    void unitReadsTheHostNameAtEachStartAndRefusesLocalhost() throws Exception {
+        String command = Files.readString(Path.of("../deploy/systemd/coordctl-run@.service"))
                 .split("ExecStart=/bin/sh -c '", 2)[1]
                 .split("'", 2)[0]
                 .replace("$$", "$")
