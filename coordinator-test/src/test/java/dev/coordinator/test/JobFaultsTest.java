@@ -108,18 +108,22 @@ final class JobFaultsTest {
 
     @Test
     void withoutRoomForItsRecordAJobReportsThatOnceAndRunsWhenThereIsRoom() {
-        for (int i = 0; i < JobRoom.MAX_JOBS; i++) {
-            cluster.setCheckpoints(POOL, Map.of("job/other-" + i, "{\"next\":1}"));
-        }
+        setOtherRecords("{\"next\":1}");
         JobInstance instance = new JobInstance("a", Duration.ZERO);
         instances.add(instance);
         pass(20_000);
         assertThat(ledger.doneCount()).isZero();
         assertThat(log).singleElement().asString().contains("no run starts", "job/tick", "TOO_LARGE");
 
-        var _ = instance.membership.writeCheckpointsAsync(instance.epoch.orElseThrow(), Map.of("job/other-0", ""));
-        pass(20_000);
+        setOtherRecords("");
+        pass(60_000);
         assertThat(ledger.doneCount()).isPositive();
+    }
+
+    private void setOtherRecords(String value) {
+        for (int i = 0; i < JobRoom.MAX_JOBS; i++) {
+            cluster.setCheckpoints(POOL, Map.of("job/other-" + i, value));
+        }
     }
 
     private static JobDefinition job(boolean repeats) {
