@@ -223,9 +223,17 @@ final class CheckpointProcessor {
 
     /** The checkpoints for a response. Many records would make it slow. */
     private CheckpointsView delivered(Pool pool, ReportedJobs reportOfReceiver) {
-        boolean omitsRecords = context.usesRules(RulesVersion.V11)
-                && (reportOfReceiver.omitsRecords() || pool.checkpointBytes() > JobRoom.MAX_DELIVERED_BYTES);
-        return omitsRecords ? view(pool).withoutRecords() : view(pool);
+        CheckpointsView all = view(pool);
+        if (!context.usesRules(RulesVersion.V11)) {
+            return all;
+        }
+        if (reportOfReceiver.omitsRecords()) {
+            return all.reducedTo(JobRoom.withoutRecords(all.values()));
+        }
+        long epoch = pool.held().map(held -> held.grant().epoch().number()).orElse(0L);
+        return pool.checkpointBytes() > JobRoom.MAX_DELIVERED_BYTES
+                ? all.reducedTo(JobRoom.withoutRecordsBefore(epoch, all.values()))
+                : all;
     }
 
     private RulesVersion rules() {

@@ -17,8 +17,8 @@ public record CheckpointsView(SortedMap<String, String> values, boolean mayBeOld
                 checkpoints.values(), idAllocator.wasRestoredSince(checkpoints.clusterEpoch()), false);
     }
 
-    CheckpointsView withoutRecords() {
-        return new CheckpointsView(JobRoom.withoutRecords(values), mayBeOld, true);
+    CheckpointsView reducedTo(SortedMap<String, String> remaining) {
+        return new CheckpointsView(remaining, mayBeOld, true);
     }
 
     /** Omits the values, which must not appear in logs. */

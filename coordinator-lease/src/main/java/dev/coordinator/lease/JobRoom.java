@@ -50,6 +50,12 @@ public final class JobRoom {
         return select(values, (name, value) -> !isRecord(name, value));
     }
 
+    /** Keeps the records that this epoch has written, so that a client that expects all records can still run its jobs. */
+    static SortedMap<String, String> withoutRecordsBefore(long epoch, SortedMap<String, String> values) {
+        String mark = "\"epoch\":" + epoch + ",";
+        return select(values, (name, value) -> !isRecord(name, value) || value.contains(mark));
+    }
+
     /** Returns why a pool can't contain these values; empty if it can. */
     static Optional<CheckpointResult> rejectionBySize(SortedMap<String, String> values) {
         SortedMap<String, String> records = records(values);

@@ -155,7 +155,6 @@ final class JobPlanningTest {
         String full = "x".repeat(PoolCheckpoints.MAX_BYTES - "job/own".length());
 
         CheckInResponse written = send(checkIn("a")
-                .clearJobReport()
                 .setCheckpointWrite(CheckpointWrite.newBuilder().setEpoch(epoch).putValues("job/own", full)));
 
         assertThat(written.getCheckpointWrite().getOutcome()).isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED);
@@ -169,6 +168,19 @@ final class JobPlanningTest {
                         .getJobPlan()
                         .getProblem())
                 .contains("at most 1000 jobs, not 1001");
+
+        send(checkIn("a").setRelease(true));
+        epoch = send(checkIn("a").clearJobReport()).getEpoch();
+        String own = "{\"next\":60,\"epoch\":" + epoch + ",\"used\":[]}";
+        assertThat(send(checkIn("a")
+                                .clearJobReport()
+                                .setCheckpointWrite(CheckpointWrite.newBuilder()
+                                        .setEpoch(epoch)
+                                        .putValues("job/job-7", own)))
+                        .getCheckpoints()
+                        .getValuesMap())
+                .as("a client that hasn't asked to do without records")
+                .containsOnlyKeys("job/own", "job/job-7");
     }
 
     @Test
