@@ -2,13 +2,15 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.Member;
+import dev.coordinator.client.Membership;
 import dev.coordinator.client.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Joins a pool at each endpoint, and prints when it is primary in all.
+ * Joins a pool at each endpoint, and prints when it has written a checkpoint as the primary of each.
  *
  * <p>Arguments: POOL ATTEMPT_TIMEOUT ENDPOINT[=CA_FILE]...
  */
@@ -23,7 +25,11 @@ public final class ClientApplication {
             if (endpoint.length == 2) {
                 builder.tls(ClientTls.trusting(Path.of(endpoint[1])));
             }
-            builder.connect().join(Member.of(arguments[0] + "-" + i, "a")).whilePrimary(epoch -> granted.countDown());
+            Membership membership = builder.connect().join(Member.of(arguments[0] + "-" + i, "a"));
+            membership.whilePrimary(epoch -> {
+                membership.writeCheckpoints(epoch, Map.of("count", "1"));
+                granted.countDown();
+            });
         }
         granted.await();
         System.out.println("primary");

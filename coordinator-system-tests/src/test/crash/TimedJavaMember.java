@@ -23,7 +23,7 @@ public final class TimedJavaMember {
             return;
         }
 
-        Coordinator client = builder.connect();
+        Coordinator client = builder.closeAtExit(false).connect();
         long joining = System.nanoTime();
         client.join(member).whilePrimary(epoch -> {
             long working = System.nanoTime();

@@ -1,23 +1,25 @@
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.JobRun;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.Schedule;
 import dev.coordinator.client.StandbyReason;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Program of the contract for work, with the Java client: WAY POOL ENDPOINT. ../README.md describes it. */
+/** Program of the contract for work, with the Java client: WAY POOL ENDPOINT [VARIANT]. ../README.md describes it. */
 public final class Invoices {
 
     private static final int MAX_STEPS = 6000;
 
     public static void main(String[] args) throws Exception {
+        String variant = args.length > 3 ? args[3] : "";
         Coordinator client = Coordinator.connect(args[2]);
         Member member = Member.of(args[1], "a");
         Membership shop = args[0].equals("listener") ? client.join(member, new Listener()) : client.join(member);
@@ -25,15 +27,12 @@ public final class Invoices {
             case "listener" -> {}
             case "task" -> shop.whilePrimary(epoch -> work(Thread::interrupted));
             case "task-then-hand-over" -> shop.whilePrimaryThenHandOver(epoch -> work(Thread::interrupted));
-            case "job" -> schedule(() -> shop.runIfPrimary(epoch -> awaitPart(startPart(shop, epoch))));
-            case "future" -> schedule(() -> shop.startIfPrimary(epoch -> startPart(shop, epoch))
-                    .map(stage -> stage.toCompletableFuture().thenApply(done -> true).join())
-                    .orElse(false));
+            case "job" -> scheduleJob(shop, variant);
+            case "future" -> shop.schedule("invoices", when(variant), () -> startPart(JobRun.current(), variant));
             default -> throw new IllegalArgumentException(args[0]);
         }
-        awaitOrder("close");
+        Thread.sleep(Duration.ofMinutes(5));
         client.close();
-        awaitOrder("finish");
     }
 
     /** Its start lasts until an order ends it. */
@@ -70,51 +69,54 @@ public final class Invoices {
         event("finished");
     }
 
-    private static CompletableFuture<Void> startPart(Membership shop, Epoch epoch) {
-        return CompletableFuture.runAsync(() -> work(() -> shop.stopReason(epoch).isPresent()), Invoices::startThread);
-    }
-
-    private static void awaitPart(CompletableFuture<Void> part) throws InterruptedException, ExecutionException {
-        try {
-            part.get();
-        } catch (InterruptedException e) {
-            event("interrupted");
-            throw e;
+    private static void scheduleJob(Membership shop, String variant) {
+        if (variant.equals("child")) {
+            shop.schedule("invoices", Duration.ofHours(1), () -> {
+                new ProcessBuilder("sh", "child").inheritIO().start();
+            });
+        } else {
+            shop.schedule("invoices", when(variant), () -> runJob(JobRun.current(), variant));
         }
     }
 
-    /** Calls the job until it isn't skipped. */
-    private static void schedule(Callable<Boolean> job) {
-        startThread(() -> {
-            try {
-                for (int i = 0; i < MAX_STEPS && !job.call(); i++) {
-                    event("caller skipped");
-                    pause();
-                }
-                event("caller ran");
-            } catch (Exception e) {
-                e.printStackTrace();
-                event("caller failed");
-            }
-        });
+    private static Schedule when(String variant) {
+        return variant.equals("rarely") ? Schedule.cron("0 0 1 1 * UTC") : Schedule.delay(Duration.ofSeconds(1));
     }
 
-    private static void startThread(Runnable action) {
-        Thread thread = new Thread(action);
-        thread.setDaemon(true);
-        thread.start();
+    private static CompletableFuture<Void> startPart(JobRun run, String variant) {
+        return CompletableFuture.runAsync(() -> runJob(run, variant), Thread.ofPlatform()::start);
+    }
+
+    private static void runJob(JobRun run, String variant) {
+        event("began");
+        for (int i = 0; i < MAX_STEPS && !isOrdered("finish") && !takesOrder("finish-once"); i++) {
+            if (isOrdered("fail") || takesOrder("fail-once")) {
+                throw failure();
+            }
+            if (run.isInterrupted()) {
+                event("interrupted");
+                if (variant.equals("throws")) {
+                    throw failure();
+                }
+                return;
+            }
+            pause();
+        }
+        event("finished");
     }
 
     private static void failIfOrdered() {
         if (isOrdered("fail")) {
-            throw new IllegalStateException("no access with Tr0ub4dor");
+            throw failure();
         }
     }
 
-    private static void awaitOrder(String order) {
-        for (int i = 0; i < MAX_STEPS && !isOrdered(order); i++) {
-            pause();
-        }
+    private static IllegalStateException failure() {
+        return new IllegalStateException("no access with Tr0ub4dor");
+    }
+
+    private static boolean takesOrder(String order) {
+        return Path.of(order).toFile().delete();
     }
 
     private static boolean isOrdered(String order) {

@@ -1,13 +1,14 @@
-// Program of the contract for work, with the Node.js client: WAY POOL URL. ../README.md describes it.
+// Program of the contract for work, with the Node.js client: WAY POOL URL [VARIANT]. ../README.md describes it.
 'use strict';
 
-const { existsSync } = require('node:fs');
+const { spawn } = require('node:child_process');
+const { existsSync, rmSync } = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { Member, SKIPPED } = require('coordinator-client');
+const { Member } = require('coordinator-client');
 
 const MAX_STEPS = 6000, PAUSE = 50;
 
-const [way, pool, nodes] = process.argv.slice(2);
+const [way, pool, nodes, variant] = process.argv.slice(2);
 const member = new Member(pool, 'a', { nodes, logger: console });
 
 /** @type {(text: string) => void} */
@@ -24,22 +25,36 @@ async function sendInvoices(lease) {
   event('finished');
 }
 
+/** @param {string} order */
+function takesOrder(order) {
+  if (!existsSync(order)) return false;
+  rmSync(order);
+  return true;
+}
+
+/** @param {{signal: AbortSignal}} run */
+async function runJob({ signal }) {
+  event('began');
+  for (let i = 0; i < MAX_STEPS && !existsSync('finish') && !takesOrder('finish-once'); i++) {
+    if (existsSync('fail') || takesOrder('fail-once')) throw new RangeError('no access with Tr0ub4dor');
+    if (signal.aborted) {
+      event('interrupted');
+      if (variant === 'throws') throw new RangeError('no access with Tr0ub4dor');
+      return;
+    }
+    await sleep(PAUSE);
+  }
+  event('finished');
+}
+
 /** @type {Record<string, () => Promise<unknown>>} */
 const ways = {
   run: () => member.run(sendInvoices),
 
-  async job() {
-    void member.run();
-    const job = member.primaryOnly(sendInvoices);
-    try {
-      for (let i = 0; i < MAX_STEPS && await job() === SKIPPED; i++) {
-        event('caller skipped');
-        await sleep(PAUSE);
-      }
-      event('caller ran');
-    } catch {
-      event('caller failed');
-    }
+  job() {
+    if (variant === 'child') member.schedule('invoices', 3_600_000, () => void spawn('sh', ['child'], { stdio: 'inherit' }));
+    else member.schedule('invoices', variant === 'rarely' ? '0 0 1 1 * UTC' : 1000, runJob);
+    return member.run();
   },
 };
 

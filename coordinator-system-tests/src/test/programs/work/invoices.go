@@ -1,4 +1,4 @@
-// Program of the contract for work, with the Go client: WAY POOL URL. ../README.md describes it.
+// Program of the contract for work, with the Go client: WAY POOL URL [VARIANT]. ../README.md describes it.
 package main
 
 import (
@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"os/exec"
+	"os/signal"
+	"syscall"
 	"time"
 
 	"coordinator"
@@ -43,30 +46,56 @@ func sendInvoices(ctx context.Context, _ uint64) error {
 	return nil
 }
 
-// schedule calls the job until it isn't skipped.
-func schedule(job coordinator.Job) {
-	err := job()
-	for i := 0; i < maxSteps && errors.Is(err, coordinator.ErrNotPrimary); i++ {
-		event("caller skipped")
+func takesOrder(order string) bool { return os.Remove(order) == nil }
+
+func isVariant(name string) bool { return len(os.Args) > 4 && os.Args[4] == name }
+
+func runJob(ctx context.Context, _ time.Time) error {
+	event("began")
+	for i := 0; i < maxSteps && !isOrdered("finish") && !takesOrder("finish-once"); i++ {
+		if isOrdered("fail") || takesOrder("fail-once") {
+			return errors.New("no access with Tr0ub4dor")
+		}
+		if ctx.Err() != nil {
+			event("interrupted")
+			if isVariant("throws") {
+				return errors.New("no access with Tr0ub4dor")
+			}
+			return nil
+		}
 		time.Sleep(pause)
-		err = job()
 	}
-	if err != nil {
-		event("caller failed")
-	} else {
-		event("caller ran")
+	event("finished")
+	return nil
+}
+
+func leaveChild(context.Context, time.Time) error {
+	child := exec.Command("sh", "child")
+	child.Stdout = os.Stdout
+	return child.Start()
+}
+
+func schedule(member *coordinator.Member) error {
+	switch {
+	case isVariant("child"):
+		return member.Schedule("invoices", coordinator.Delay(time.Hour), leaveChild)
+	case isVariant("rarely"):
+		return member.Schedule("invoices", coordinator.Cron("0 0 1 1 * UTC"), runJob)
+	default:
+		return member.Schedule("invoices", coordinator.Delay(time.Second), runJob)
 	}
 }
 
 func main() {
-	member := coordinator.Member{Pool: os.Args[2], Instance: "a", Nodes: os.Args[3:]}
+	ctx, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer cancel()
+	member := coordinator.Member{Pool: os.Args[2], Instance: "a", Nodes: os.Args[3:4]}
 	if os.Args[1] == "run" {
-		log.Fatal(member.Run(context.Background(), sendInvoices))
+		log.Print(member.Run(ctx, sendInvoices))
+		return
 	}
-	shop, err := member.Start(context.Background(), nil)
-	if err != nil {
+	if err := schedule(&member); err != nil {
 		log.Fatal(err)
 	}
-	schedule(shop.PrimaryOnly(sendInvoices))
-	log.Fatal(shop.Wait())
+	log.Print(member.Run(ctx, nil))
 }

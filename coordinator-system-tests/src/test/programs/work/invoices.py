@@ -1,18 +1,17 @@
-"""Program of the contract for work, with the Python client: WAY POOL URL. ../README.md describes it."""
+"""Program of the contract for work, with the Python client: WAY POOL URL [VARIANT]. ../README.md describes it."""
 import asyncio
 import os
+import subprocess
 import sys
-import threading
 import time
-import traceback
-from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
 from typing import Any, Callable
 
-from coordinator import SKIPPED, STOPPED, Lease, Member
+from coordinator import Lease, Member
 
 MAX_STEPS, PAUSE = 6000, 0.05
 
-way, pool, url = sys.argv[1:]
+way, pool, url, *variant = sys.argv[1:]
 member = Member(pool, "a", url)
 
 
@@ -35,28 +34,39 @@ def send_invoices(lease: Lease) -> None:
     event("finished")
 
 
-def schedule(job: Callable[[], Any]) -> None:
-    """Calls the job until it isn't skipped."""
-    try:
-        for _ in range(MAX_STEPS):
-            result = job()
-            event("caller " + {SKIPPED: "skipped", STOPPED: "stopped"}.get(result, "ran"))
-            if result is not SKIPPED:
-                return
-            time.sleep(PAUSE)
-    except OSError:
-        traceback.print_exc()
-        event("caller failed")
+def takes_order(order: str) -> bool:
+    if not os.path.exists(order):
+        return False
+    os.remove(order)
+    return True
 
 
-def serve(job: Callable[[], Any]) -> None:
-    member.start()
-    threading.Thread(target=schedule, args=(job,)).start()
+def run_job(_due: datetime, lease: Lease) -> None:
+    event("began")
     for _ in range(MAX_STEPS):
-        if os.path.exists("close"):
+        if os.path.exists("finish") or takes_order("finish-once"):
             break
+        if os.path.exists("fail") or takes_order("fail-once"):
+            raise OSError("no access with Tr0ub4dor")
+        if lease.must_stop():
+            event("interrupted")
+            if variant == ["throws"]:
+                raise OSError("no access with Tr0ub4dor")
+            return
         time.sleep(PAUSE)
-    member.close()
+    event("finished")
+
+
+def leave_child(_due: datetime, _lease: Lease) -> None:
+    subprocess.Popen(["sh", "child"])
+
+
+def schedule(job: Callable[[datetime, Lease], Any]) -> None:
+    if variant == ["child"]:
+        member.schedule("invoices", 3600, leave_child)
+    else:
+        member.schedule("invoices", "0 0 1 1 * UTC" if variant == ["rarely"] else 1, job)
+    member.start().wait()
 
 
 def loop() -> None:
@@ -82,21 +92,18 @@ def run() -> None:
 
 
 def job() -> None:
-    serve(member.primary_only(send_invoices))
+    schedule(run_job)
 
 
 def coroutine() -> None:
-    executor = ThreadPoolExecutor()
-
-    @member.primary_only
-    async def await_invoices(lease: Lease) -> None:
+    async def await_part(due: datetime, lease: Lease) -> None:
+        part = asyncio.get_running_loop().run_in_executor(None, run_job, due, lease)
         try:
-            await asyncio.get_running_loop().run_in_executor(executor, send_invoices, lease)
+            await asyncio.shield(part)
         except asyncio.CancelledError:
-            event("interrupted")
-            raise
+            await part
 
-    serve(lambda: asyncio.run(await_invoices()))
+    schedule(await_part)
 
 
 globals()[way]()

@@ -20,7 +20,6 @@ final class FencingPageTest {
     private static final Path MODULE = module();
     private static final String TESTS = "dev/coordinator/client";
 
-    /** It needs Quarkus, so a system test builds it. */
     private static final String SOURCE =
             "class A {\n    // region b\n    int c() {\n        return 1;\n    }\n    // endregion\n}\n";
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * How long a node lets the renewals of real Java clients wait. The test reads the node's decision, because on a busy
  * machine a measured response time proves nothing.
  */
+@Tag("stress")
 final class RenewalDelayIT {
 
     private static final Duration INTERVAL = Urgency.ROUTINE_INTERVAL;

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code deploy/bin/coordctl} in the environments of shells, containers and full disks. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("operations")
 class LaunchScriptIT {
 
     private static final String FAILED = "coordctl: ";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code coordctl run} stops a healthy program only when it must, and then gives it its time. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("operations")
 class PlannedStopIT {
 
     /** It leaves a program 2.85 s after a failure, and lasts for 7.2 s. */

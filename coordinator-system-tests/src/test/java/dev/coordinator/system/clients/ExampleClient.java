@@ -42,6 +42,14 @@ enum ExampleClient {
         };
     }
 
+    /** The clients of Python and Node.js let the signal end the process. The other programs have a handler. */
+    int statusAfterTerm() {
+        return switch (this) {
+            case PYTHON, NODE -> 143;
+            case GO, BASH -> 0;
+        };
+    }
+
     /** Runs it through a symbolic link whose name must be quoted, as programs are often installed. */
     private String linked(Path folder) throws IOException {
         Path link = folder.resolve("a " + file);

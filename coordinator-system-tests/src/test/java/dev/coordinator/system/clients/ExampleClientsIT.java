@@ -81,7 +81,7 @@ final class ExampleClientsIT {
         assertThat(causeOfTheLastGrant()).isEqualTo("CHANGE_CAUSE_SWITCHOVER");
 
         awaitStandby("b");
-        assertThat(again.stop()).as(again.output()).isZero();
+        assertThat(again.stop()).as(again.output()).isEqualTo(client.statusAfterTerm());
         assertThat(again.last()).isEqualTo("standby");
         await().atMost(PATIENCE).until(second::isPrimary);
         assertThat(causeOfTheLastGrant()).isEqualTo("CHANGE_CAUSE_LEFT");

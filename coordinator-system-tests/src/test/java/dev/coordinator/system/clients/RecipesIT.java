@@ -3,7 +3,6 @@ package dev.coordinator.system.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.GoProgram;
@@ -42,6 +41,7 @@ final class RecipesIT {
     private static final Path CLIENTS =
             Path.of("..", "clients").toAbsolutePath().normalize();
     private static final Path RECIPES = CLIENTS.resolve("recipes");
+    private static final Path APSCHEDULER_PYTHON = CLIENTS.resolveSibling("target/programs/apscheduler/bin/python");
     private static final String GO_CACHE = "GOCACHE=" + GoProgram.CACHE;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SQL = """
@@ -55,7 +55,7 @@ final class RecipesIT {
     private static final String LATE_WRITE = """
             import sqlite3, sys
             from fence import fenced
-            with fenced(sqlite3.connect(sys.argv[1], isolation_level=None), 'nightly', int(sys.argv[2])):
+            with fenced(sqlite3.connect(sys.argv[1], isolation_level=None), 'orders', int(sys.argv[2])):
                 print('written')
             """;
 
@@ -72,7 +72,7 @@ final class RecipesIT {
     @BeforeAll
     static void start() throws Exception {
         node = ClusterSpec.embedded("recipes").startOne(nodeFolder);
-        for (String pool : List.of("nightly", "schema", "orders", "gateway", "reports")) {
+        for (String pool : List.of("schema", "orders", "gateway")) {
             node.rest()
                     .send(
                             "PATCH",
@@ -94,55 +94,6 @@ final class RecipesIT {
     }
 
     @Test
-    void nightlyJobIsDoneOnceAlthoughTheFirstHostDies() throws Exception {
-        createDatabase();
-        long epoch = node.rest()
-                .send("POST", "/v1/pools/nightly/instances/dead:checkIn", "{}")
-                .get("epoch")
-                .getAsLong();
-
-        List<Process> hosts = List.of(python("nightly.py", "b"), python("nightly.py", "c"));
-        for (Process host : hosts) {
-            assertEnds(host);
-        }
-        assertThat(sql("SELECT count(*) FROM reports")).isEqualTo("1");
-
-        Process late = start("python3", "-c", LATE_WRITE, database(), Long.toString(epoch));
-        assertThat(late.waitFor()).isEqualTo(1);
-        assertThat(output(late)).contains("Fenced: epoch " + epoch + " of nightly has ended");
-    }
-
-    @Test
-    void scheduledJobContinuesOnAnotherHostAndTheNodeReadsItsRecord() throws Exception {
-        assertPasses("recipes", "python3", "test_jobs.py");
-        String recipe = RECIPES.resolve("jobs.py").toString();
-        Process first = start("python3", recipe, "a", "1");
-        await().atMost(PATIENCE).until(() -> !reports(first).isEmpty());
-        Process second = start("python3", recipe, "b", "1");
-
-        first.destroyForcibly().waitFor();
-
-        await().atMost(PATIENCE).until(() -> !reports(second).isEmpty());
-        assertThat(reports(second)).doesNotContainAnyElementsOf(reports(first));
-        JsonObject job = node.rest()
-                .read("/v1/pools/reports")
-                .getAsJsonObject("pool")
-                .getAsJsonArray("jobs")
-                .get(0)
-                .getAsJsonObject();
-        assertThat(job.get("result").getAsString())
-                .isIn("JOB_RESULT_OK", "JOB_RESULT_RUNNING", "JOB_RESULT_INTERRUPTED");
-        assertThat(job.get("missed").getAsLong()).isPositive();
-    }
-
-    private List<String> reports(Process process) throws IOException {
-        return output(process)
-                .lines()
-                .filter(line -> line.startsWith("report "))
-                .toList();
-    }
-
-    @Test
     void migrationsRunOnceWhileAllInstancesStart() throws Exception {
         createDatabase();
 
@@ -160,6 +111,12 @@ final class RecipesIT {
         createDatabase();
         Process first = python("consume.py", "a");
         await().atMost(PATIENCE).until(() -> node.rest().passesProbe("/v1/pools/orders/instances/a:primary"));
+        long firstEpoch = node.rest()
+                .read("/v1/pools/orders")
+                .getAsJsonObject("pool")
+                .getAsJsonObject("primary")
+                .get("epoch")
+                .getAsLong();
         Process second = python("consume.py", "b");
         freezeOutsideOfATransaction(first);
 
@@ -175,6 +132,10 @@ final class RecipesIT {
         assertThat(sql("SELECT id, amount FROM ledger ORDER BY rowid").lines())
                 .containsExactly("1 10", "2 20", "3 30", "4 40", "5 50", "6 60");
         assertThat(first.isAlive()).as(output(first)).isTrue();
+
+        Process late = start("python3", "-c", LATE_WRITE, database(), Long.toString(firstEpoch));
+        assertThat(late.waitFor()).isEqualTo(1);
+        assertThat(output(late)).contains("Fenced: epoch " + firstEpoch + " of orders has ended");
     }
 
     @Test
@@ -230,6 +191,20 @@ final class RecipesIT {
     }
 
     @Test
+    void apSchedulerContinuesOnTheNextPrimary() throws Exception {
+        InstalledTools.require(Files.exists(APSCHEDULER_PYTHON), "APScheduler (.ci/install-tools)");
+        InstalledTools.require("python3");
+        assertPasses(
+                "recipes",
+                "env",
+                "APSCHEDULER_PYTHON=" + APSCHEDULER_PYTHON,
+                "python3",
+                "test_servers.py",
+                "-k",
+                "test_apscheduler");
+    }
+
+    @Test
     void pm2HandsOverWhenItReloadsAndLeavesWhenItStops() throws Exception {
         Path pm2 = InstalledTools.requireNpmPackage("pm2").resolve(".bin/pm2");
         InstalledTools.require("python3");
@@ -258,6 +233,16 @@ final class RecipesIT {
     @Test
     void nodeClientHasItsAbilitiesWithARealNode() throws Exception {
         assertPasses("node", "node", "test/abilities.test.js");
+    }
+
+    @Test
+    void pythonClientRunsJobsWithARealNode() throws Exception {
+        assertPasses("python", "python3", "-m", "unittest", "tests.test_jobs.ClusterJobsTest");
+    }
+
+    @Test
+    void nodeClientRunsJobsWithARealNode() throws Exception {
+        assertPasses("node", "node", "test/jobs.test.js");
     }
 
     private static String twoPorts() {

@@ -8,10 +8,12 @@ import dev.coordinator.server.node.DevCommand.TemporaryFolder;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that loses all its data and creates its cluster again, as a container does. */
+@Tag("operations")
 final class AutomaticBootstrapIT {
 
     @Test

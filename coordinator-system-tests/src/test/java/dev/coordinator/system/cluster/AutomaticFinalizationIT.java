@@ -23,10 +23,12 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes that were restored from a backup with older rules finish that upgrade without an operator. */
+@Tag("operations")
 final class AutomaticFinalizationIT {
 
     private static final int NEW = RulesVersion.latestNumber();

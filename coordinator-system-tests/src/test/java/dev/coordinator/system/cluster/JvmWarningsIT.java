@@ -27,12 +27,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes and coordctl don't use the memory access of {@code sun.misc.Unsafe}, and Java prints no warning about them. */
+@Tag("operations")
 final class JvmWarningsIT {
 
     private static final String JAVA =

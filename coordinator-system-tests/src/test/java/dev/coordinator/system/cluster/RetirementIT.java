@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two of three sites are lost, the third is recovered, and the lost nodes start again. Each node has a certificate for
  * its own address, so the old nodes are strangers to the new cluster.
  */
+@Tag("operations")
 final class RetirementIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

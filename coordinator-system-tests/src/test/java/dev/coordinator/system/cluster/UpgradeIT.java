@@ -64,6 +64,7 @@ import org.rocksdb.RocksDB;
  * releases and runs these tests.
  */
 @Tag("upgrade")
+@Tag("stress")
 @ParameterizedClass
 @MethodSource("earlierReleases")
 final class UpgradeIT {
@@ -215,7 +216,6 @@ final class UpgradeIT {
      * the latest once the upgrade is finalized.
      */
     @Test
-    @Tag("stress")
     void noPrimaryLosesItsLease() throws Exception {
         try (Coordinator client = Coordinator.connect(nodes.endpoints())) {
             List<Membership> primaries = join(client);

@@ -88,8 +88,11 @@ final class ApplicationCases implements AutoCloseable {
     DynamicTest withReleasedClient(Project project, Jvm jvm) {
         return dynamicTest(project + " of " + release + " works on Java " + jvm.release(), () -> {
             List<Path> classPath = classPath(project);
+            List<String> arguments = clientArguments();
+            // The application uses this pool at the endpoint without TLS.
+            JobRecords.createPoolWithMany(nodes.getFirst(), arguments.getFirst() + "-3");
             try (Application application =
-                    Application.start(jvm, Source.CLIENT, classPath, classPath, folder, clientArguments())) {
+                    Application.start(jvm, Source.CLIENT, classPath, classPath, folder, arguments)) {
                 application.awaitPrimary();
             }
         });
@@ -107,6 +110,7 @@ final class ApplicationCases implements AutoCloseable {
                     List<Path> classPath = new ArrayList<>(classPath(project));
                     classPath.addAll(List.of(release.jar(Library.STARTER), resources));
                     List<String> arguments = starterArguments();
+                    JobRecords.createPoolWithMany(nodes.getFirst(), "pool" + pools);
                     try (Application first =
                             Application.start(jvm, Source.SPRING, classPath, classPath, folder, arguments)) {
                         first.awaitPrimary();

@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The most common cases of {@link ApplicationsRun}, and class paths with which the client must fail at once. */
+@Tag("integration")
 final class ApplicationsIT {
 
     private static final Project UNMANAGED = new Project(Library.CLIENT, Versions.UNMANAGED);

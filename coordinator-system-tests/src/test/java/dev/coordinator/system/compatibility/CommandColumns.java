@@ -2,15 +2,11 @@ package dev.coordinator.system.compatibility;
 
 import static dev.coordinator.system.compatibility.WorkRule.CALLER_LEARNS_OF_A_SKIP;
 import static dev.coordinator.system.compatibility.WorkRule.DUE_RUN_IS_DONE_OR_REPORTED;
-import static dev.coordinator.system.compatibility.WorkRule.ERROR_TEXT_STAYS_ON_THE_HOST;
-import static dev.coordinator.system.compatibility.WorkRule.FAILED_WORK_FAILS_ITS_TERM;
 import static dev.coordinator.system.compatibility.WorkRule.FAILING_JOB_GIVES_WAY;
 import static dev.coordinator.system.compatibility.WorkRule.INTERRUPTED_JOB_IS_UNFINISHED;
 import static dev.coordinator.system.compatibility.WorkRule.KNOWN_HARM_IS_REFUSED;
-import static dev.coordinator.system.compatibility.WorkRule.PLANNED_MOVE_WAITS;
 import static dev.coordinator.system.compatibility.WorkRule.RUNNING_WORK_KEEPS_THE_LEASE;
 import static dev.coordinator.system.compatibility.WorkTrials.HANDOVER;
-import static dev.coordinator.system.compatibility.WorkTrials.PASSWORD;
 import static dev.coordinator.system.compatibility.WorkTrials.failedWork;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,12 +14,13 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.system.compatibility.ProgramLanguage.Launcher;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
 /** Columns of the contract for {@code coordctl run} and {@code coordctl cron}. */
 final class CommandColumns {
+
+    private static final JobTrials BACKUP = new JobTrials("backup");
 
     private static final WorkTrial REFUSED_CLIENT =
             WorkTrial.of("docker is refused until it is declared", CommandColumns::client, KNOWN_HARM_IS_REFUSED);
@@ -80,40 +77,19 @@ final class CommandColumns {
                 .with(move("a failback", CommandColumns::failBack).slow())
                 .with(move("a cordon", CommandColumns::cordonForMoreThanOneLease, "short-lease")
                         .slow())
-                .with(WorkTrial.of(
-                        "a move that takes too long is cancelled and names the job, and the schedule continues",
-                        CommandColumns::cancelledMove,
-                        PLANNED_MOVE_WAITS))
-                .with(interruption("an operator insists", ":switchOver", "{\"interruptJobs\": true}"))
-                .with(interruption("a failover", ":failOver", "{}").slow())
-                .with(WorkTrial.of(
-                        "two failed runs in a row cost no lease, and the third moves it as planned",
-                        CommandColumns::failedRuns,
-                        FAILED_WORK_FAILS_ITS_TERM,
-                        FAILING_JOB_GIVES_WAY,
-                        ERROR_TEXT_STAYS_ON_THE_HOST))
-                .with(WorkTrial.of(
-                        "the run that an earlier primary has left is made up",
-                        CommandColumns::missedRun,
-                        DUE_RUN_IS_DONE_OR_REPORTED))
+                .with(BACKUP.cancelledMove())
+                .with(BACKUP.interruption("an operator insists", ":switchOver", "{\"interruptJobs\": true}"))
+                .with(BACKUP.interruption("a failover", ":failOver", "{}").slow())
+                .with(BACKUP.failedRuns("exit status 3"), BACKUP.missedRun())
                 .exempt(CALLER_LEARNS_OF_A_SKIP, "its caller is the schedule");
     }
 
     private static WorkTrial move(String kind, WorkTrial.Script beginning, String... arguments) {
-        return WorkTrial.of(
-                kind + " waits for the running job",
-                stage -> {
-                    stage.startAsPrimary(arguments);
-                    beginning.run(stage);
-                    stage.awaitOutput(" to finish.");
-                    stage.assertRivalWaits();
-                    stage.tell("finish");
-                    stage.awaitRival();
-                    assertThat(stage.events()).containsExactly("began", "finished");
-                    assertThat(lastResult(stage)).isEqualTo("JOB_RESULT_OK");
-                },
-                PLANNED_MOVE_WAITS,
-                RUNNING_WORK_KEEPS_THE_LEASE);
+        WorkTrial.Script announced = stage -> {
+            beginning.run(stage);
+            stage.awaitOutput(" to finish.");
+        };
+        return BACKUP.move(kind, announced, arguments);
     }
 
     /** The program has a lower priority than the rival. */
@@ -127,67 +103,6 @@ final class CommandColumns {
         stage.send("POST", "/instances/a:cordon", "{}");
         Instant afterLease = Instant.now().plusSeconds(20);
         await("the end of one lease").until(() -> Instant.now().isAfter(afterLease));
-    }
-
-    private static void cancelledMove(WorkStage stage) throws Exception {
-        stage.startAsPrimary();
-        stage.send("PATCH", "/settings", "{\"drainTimeoutMs\": \"5000\"}");
-
-        stage.beginSwitchover();
-
-        await("the end of the move").until(() -> stage.history().toString().contains("DRAIN_CALLED_OFF"));
-        assertThat(stage.history().toString()).contains("its job backup is still running");
-        stage.assertRivalWaits();
-        stage.tell("finish");
-        await("a later run").until(() -> Collections.frequency(stage.events(), "finished") > 1);
-        assertThat(stage.rivalIsPrimary()).isFalse();
-        assertThat(stage.events()).doesNotContain("interrupted");
-    }
-
-    private static WorkTrial interruption(String cause, String operation, String request) {
-        return WorkTrial.of(
-                cause + ": the run is interrupted, although it exits with 0",
-                stage -> {
-                    stage.startAsPrimary();
-                    stage.send("POST", operation, request);
-                    stage.awaitEvent("interrupted");
-                    stage.awaitRival();
-                    assertThat(lastResult(stage)).isEqualTo("JOB_RESULT_INTERRUPTED");
-                    assertThat(stage.output()).doesNotContain(" to finish.");
-                },
-                INTERRUPTED_JOB_IS_UNFINISHED);
-    }
-
-    private static void failedRuns(WorkStage stage) throws Exception {
-        stage.startAsPrimary();
-        for (String order : List.of("fail-once", "fail-once", "finish-once", "fail-once", "fail-once")) {
-            int runs = Collections.frequency(stage.events(), "began");
-            stage.tell(order);
-            await("the next run").until(() -> Collections.frequency(stage.events(), "began") > runs);
-        }
-        stage.assertRivalWaits();
-        assertThat(stage.history().toString()).doesNotContain("CHANGE_KIND_DRAINING");
-
-        stage.tell("fail");
-
-        stage.awaitRival();
-        assertThat(stage.grantToRival().get("planned").getAsBoolean()).isTrue();
-        assertThat(stage.output()).contains(PASSWORD);
-        assertThat(stage.published())
-                .contains("job backup keeps failing (exit status 3)")
-                .doesNotContain(PASSWORD);
-    }
-
-    /** The record says that the job was due a minute ago. */
-    private static void missedRun(WorkStage stage) throws Exception {
-        stage.awaitRival(); // It creates the pool.
-        stage.send("POST", "/instances/rival:leave", "{}");
-        long due = Instant.now().getEpochSecond() - 60;
-        stage.send("POST", ":updateCheckpoints", "{\"values\": {\"job/backup\": \"{\\\"next\\\":" + due + "}\"}}");
-
-        stage.start("rarely");
-
-        stage.awaitEvent("began");
     }
 
     private static void daemon(WorkStage stage) throws Exception {
@@ -211,12 +126,5 @@ final class CommandColumns {
         stage.start("docker", "--accept", "delegated-work");
 
         stage.awaitEvent("began");
-    }
-
-    private static String lastResult(WorkStage stage) throws Exception {
-        return stage.send("GET", "/jobs/backup", "")
-                .getAsJsonObject("job")
-                .get("result")
-                .getAsString();
     }
 }

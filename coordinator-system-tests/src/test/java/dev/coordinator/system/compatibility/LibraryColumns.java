@@ -5,13 +5,14 @@ import static dev.coordinator.system.compatibility.WorkRule.DUE_RUN_IS_DONE_OR_R
 import static dev.coordinator.system.compatibility.WorkRule.FAILING_JOB_GIVES_WAY;
 import static dev.coordinator.system.compatibility.WorkRule.INTERRUPTED_JOB_IS_UNFINISHED;
 import static dev.coordinator.system.compatibility.WorkRule.KNOWN_HARM_IS_REFUSED;
+import static dev.coordinator.system.compatibility.WorkRule.RUNNING_WORK_KEEPS_THE_LEASE;
 import static dev.coordinator.system.compatibility.WorkTrials.CANCELLED_HANDOVER;
-import static dev.coordinator.system.compatibility.WorkTrials.FAILED_JOB;
 import static dev.coordinator.system.compatibility.WorkTrials.FAILED_STOP;
 import static dev.coordinator.system.compatibility.WorkTrials.HANDOVER;
-import static dev.coordinator.system.compatibility.WorkTrials.INTERRUPTED_JOB;
-import static dev.coordinator.system.compatibility.WorkTrials.SKIPPED_CALL;
+import static dev.coordinator.system.compatibility.WorkTrials.PASSWORD;
 import static dev.coordinator.system.compatibility.WorkTrials.failedWork;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.system.compatibility.ProgramLanguage.Launcher;
 import java.io.IOException;
@@ -21,33 +22,46 @@ import java.util.List;
 /** Columns of the contract for the libraries of Java, Python, Node.js and Go. */
 final class LibraryColumns {
 
-    private static final Source JAVA = new Source(ProgramLanguage.JAVA, "work/Invoices");
-    private static final Source PYTHON = new Source(ProgramLanguage.PYTHON, "work/invoices.py");
-    private static final Source NODE = new Source(ProgramLanguage.NODE, "work/invoices.cjs");
-    private static final Source GO = new Source(ProgramLanguage.GO, "work/invoices.go");
+    private static final Source JAVA = new Source(ProgramLanguage.JAVA, "work/Invoices", "IllegalStateException");
+    private static final Source PYTHON = new Source(ProgramLanguage.PYTHON, "work/invoices.py", "OSError");
+    private static final Source NODE = new Source(ProgramLanguage.NODE, "work/invoices.cjs", "RangeError");
+    private static final Source GO = new Source(ProgramLanguage.GO, "work/invoices.go", "errors.errorString");
 
-    private static final String NO_INTERRUPT = "the client interrupts nothing; it only asks the job to stop";
+    private static final JobTrials INVOICES = new JobTrials("invoices");
+    private static final String INTERRUPT_JOBS = "{\"interruptJobs\": true}";
+
+    private static final WorkTrial ERROR_AFTER_INTERRUPT = WorkTrial.of(
+                    "a job that throws after an interrupt releases nothing",
+                    LibraryColumns::errorAfterInterrupt,
+                    RUNNING_WORK_KEEPS_THE_LEASE)
+            .slow();
+
+    private static final WorkTrial LEFT_PROCESS = WorkTrial.of(
+                    "the lease moves when the process that a job has left has ended, and no sooner",
+                    LibraryColumns::leftProcess,
+                    RUNNING_WORK_KEEPS_THE_LEASE)
+            .slow();
 
     static final List<WorkColumn> ALL = List.of(
-            work("Java: PrimaryListener", JAVA, "listener").with(failedWork("IllegalStateException"), FAILED_STOP),
-            work("Java: whilePrimary", JAVA, "task").with(failedWork("IllegalStateException")),
-            work("Java: whilePrimaryThenHandOver", JAVA, "task-then-hand-over")
-                    .with(failedWork("IllegalStateException")),
-            job("Java: runIfPrimary", JAVA, "job").with(INTERRUPTED_JOB),
-            job("Java: startIfPrimary", JAVA, "future").exempt(INTERRUPTED_JOB_IS_UNFINISHED, NO_INTERRUPT),
-            work("Python: loop", PYTHON, "loop").with(failedWork("OSError")),
-            work("Python: block after the loop", PYTHON, "lock").with(failedWork("OSError")),
-            work("Python: start", PYTHON, "start").with(failedWork("OSError")),
-            work("Python: run, with to_thread", PYTHON, "run").with(failedWork("OSError")),
-            job("Python: primary_only", PYTHON, "job").exempt(INTERRUPTED_JOB_IS_UNFINISHED, NO_INTERRUPT),
-            job("Python: primary_only coroutine, with an executor", PYTHON, "coroutine")
-                    .with(INTERRUPTED_JOB),
-            work("Node.js: run", NODE, "run").with(failedWork("RangeError")),
-            job("Node.js: primaryOnly", NODE, "job").exempt(INTERRUPTED_JOB_IS_UNFINISHED, NO_INTERRUPT),
-            work("Go: Run", GO, "run").with(failedWork("errors.errorString")),
-            job("Go: PrimaryOnly", GO, "job").exempt(INTERRUPTED_JOB_IS_UNFINISHED, NO_INTERRUPT));
+            work("Java: PrimaryListener", JAVA, "listener").with(FAILED_STOP),
+            work("Java: whilePrimary", JAVA, "task").with(FAILED_STOP.slow(), CANCELLED_HANDOVER),
+            work("Java: whilePrimaryThenHandOver", JAVA, "task-then-hand-over").with(FAILED_STOP.slow()),
+            job("Java: schedule", JAVA, "job").with(LEFT_PROCESS),
+            job("Java: schedule, with a future", JAVA, "future").slow(),
+            work("Python: loop", PYTHON, "loop").with(FAILED_STOP.slow()),
+            work("Python: block after the loop", PYTHON, "lock").with(FAILED_STOP.slow()),
+            work("Python: start", PYTHON, "start").with(FAILED_STOP.slow(), CANCELLED_HANDOVER),
+            work("Python: run, with to_thread", PYTHON, "run"),
+            job("Python: schedule", PYTHON, "job").with(LEFT_PROCESS),
+            job("Python: schedule a coroutine, with an executor", PYTHON, "coroutine")
+                    .slow(),
+            work("Node.js: run", NODE, "run").with(FAILED_STOP.slow(), CANCELLED_HANDOVER),
+            job("Node.js: schedule", NODE, "job").with(LEFT_PROCESS),
+            work("Go: Run", GO, "run").with(FAILED_STOP.slow(), CANCELLED_HANDOVER),
+            job("Go: Schedule", GO, "job").with(LEFT_PROCESS));
 
-    private record Source(ProgramLanguage language, String file) implements WorkColumn.Program {
+    /** @param error the type of the program's error, as the cluster names it */
+    private record Source(ProgramLanguage language, String file, String error) implements WorkColumn.Program {
 
         @Override
         public Launcher build(Path folder) throws IOException, InterruptedException {
@@ -66,6 +80,7 @@ final class LibraryColumns {
 
     private static WorkColumn work(String title, Source source, String way) {
         return library(title, source, way)
+                .with(HANDOVER, failedWork(source.error()))
                 .exempt(FAILING_JOB_GIVES_WAY, "work that fails ends its term at once")
                 .exempt(INTERRUPTED_JOB_IS_UNFINISHED, "it is no job")
                 .exempt(DUE_RUN_IS_DONE_OR_REPORTED, "it has no schedule")
@@ -74,15 +89,41 @@ final class LibraryColumns {
 
     private static WorkColumn job(String title, Source source, String way) {
         return library(title, source, way)
-                .with(FAILED_JOB, SKIPPED_CALL, CANCELLED_HANDOVER)
-                .exempt(FAILING_JOB_GIVES_WAY, "the client doesn't know the schedule of a wrapped call");
+                .with(INVOICES.move("a switchover", LibraryColumns::beginMove))
+                .with(INVOICES.move("TERM", WorkStage::terminate).slow())
+                .with(INVOICES.cancelledMove().slow())
+                .with(INVOICES.interruption("an operator insists", ":switchOver", INTERRUPT_JOBS))
+                .with(INVOICES.failedRuns(source.error()), INVOICES.missedRun(), ERROR_AFTER_INTERRUPT)
+                .exempt(CALLER_LEARNS_OF_A_SKIP, "its caller is the schedule");
     }
 
     private static WorkColumn library(String title, Source source, String way) {
         return WorkColumn.of(title, source, way)
-                .with(HANDOVER)
                 .exempt(
                         KNOWN_HARM_IS_REFUSED,
                         "a library installs nothing, and can't see what the work starts or stores");
+    }
+
+    private static void beginMove(WorkStage stage) throws IOException {
+        stage.beginSwitchover();
+        await("the begin of the move").until(() -> stage.history().toString().contains("CHANGE_KIND_DRAINING"));
+    }
+
+    private static void errorAfterInterrupt(WorkStage stage) throws Exception {
+        stage.startAsPrimary("throws");
+        stage.send("POST", ":switchOver", INTERRUPT_JOBS);
+        stage.awaitEvent("interrupted");
+        stage.assertRivalWaits();
+        assertThat(stage.published()).doesNotContain(PASSWORD);
+    }
+
+    private static void leftProcess(WorkStage stage) throws Exception {
+        stage.provide("child");
+        stage.startAsPrimary("child");
+        beginMove(stage);
+        stage.assertRivalWaits();
+        stage.tell("finish");
+        stage.awaitRival();
+        assertThat(stage.events()).contains("finished");
     }
 }

@@ -23,9 +23,6 @@ enum ProgramLanguage {
 
     private static final Path CLIENTS = BuildFiles.ROOT.resolve("clients");
 
-    /** Debian installs APScheduler only for this one. */
-    private static final Path SYSTEM_PYTHON = Path.of("/usr/bin/python3");
-
     final String title;
 
     ProgramLanguage(String title) {
@@ -61,11 +58,7 @@ enum ProgramLanguage {
                         List.of("queues/Queues", "queues/JmsOrders", "queues/KafkaOrders"),
                         classPath,
                         folder);
-            case PYTHON -> {
-                InstalledTools.require(
-                        Files.exists(Path.of("/usr/lib/python3/dist-packages/apscheduler")), "python3-apscheduler");
-                yield build("wrapped_jobs.py", classPath, folder);
-            }
+            case PYTHON -> build("jobs.py", classPath, folder);
         };
     }
 
@@ -77,7 +70,7 @@ enum ProgramLanguage {
             case PYTHON ->
                 new Launcher(
                         List.of(
-                                SYSTEM_PYTHON.toString(),
+                                InstalledTools.require("python3").toString(),
                                 "-B",
                                 "-u",
                                 SOURCES.resolve(file).toString()),

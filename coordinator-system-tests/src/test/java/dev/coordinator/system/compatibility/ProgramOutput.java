@@ -3,12 +3,8 @@ package dev.coordinator.system.compatibility;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * What a program has printed, and what it has left in the cluster.
- *
- * @param keepsLease whether another instance has to wait for the lease after the end of the program
- */
-record ProgramOutput(String text, boolean keepsLease) {
+/** What a program has printed. */
+record ProgramOutput(String text) {
 
     private static final Pattern EVENT = Pattern.compile("EVENT (-?[0-9]+) (.*)");
 

@@ -135,21 +135,13 @@ final class Programs implements AutoCloseable {
                 program.awaitIdle();
                 started.complete(null);
                 exit.get(3, TimeUnit.MINUTES);
-                return new ProgramOutput(program.output(), !becomesPrimary(pool));
+                return new ProgramOutput(program.output());
             }
         }
     }
 
     private static int calls(Application program) throws IOException {
-        return new ProgramOutput(program.output(), false).times("called").size();
-    }
-
-    private boolean becomesPrimary(String pool) throws IOException, InterruptedException {
-        return node.rest()
-                .send("POST", "/v1/pools/" + pool + "/instances/next:checkIn", "{}")
-                .get("role")
-                .getAsString()
-                .equals("ROLE_PRIMARY");
+        return new ProgramOutput(program.output()).times("called").size();
     }
 
     /** Also ends the programs that still run. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs with wrapped jobs do what their authors expect. */
+/** The programs with jobs, beans and listeners do what their authors expect. */
 @Tag("alone")
 final class ProgramsIT {
 

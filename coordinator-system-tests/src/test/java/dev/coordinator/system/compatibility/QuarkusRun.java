@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example for Quarkus in docs/guide/java.md, built by Quarkus and run as two instances. */
+/** An application with a scheduled job, built by Quarkus and run as two instances. */
 @Tag("applications")
 final class QuarkusRun {
 
@@ -38,6 +38,7 @@ final class QuarkusRun {
             endJobWhileHandoverWaits(cluster, first, "a");
             await().until(() -> work().contains("begin 2"));
             second.toHandle().destroy(); // Process.destroy would close its standard input.
+            await().until(() -> Files.readString(folder.resolve("b.log")).contains("stopping"));
             endJobWhileHandoverWaits(cluster, second, "b");
             await().until(() -> work().contains("begin 3"));
         }
@@ -47,7 +48,6 @@ final class QuarkusRun {
 
     private void endJobWhileHandoverWaits(ClusterFixture cluster, Process application, String instance)
             throws Exception {
-        await().until(() -> Files.readString(folder.resolve(instance + ".log")).contains("no longer primary"));
         assertThat(cluster.runProcess("history", "billing")).isZero();
         assertThat(cluster.output())
                 .contains(instance + " is primary")
@@ -75,7 +75,7 @@ final class QuarkusRun {
                 <dependencies>%s%s</dependencies>
                 """.formatted(
                         QUARKUS,
-                        Versions.dependency("io.quarkus:quarkus-scheduler", ""),
+                        Versions.dependency("io.quarkus:quarkus-arc", ""),
                         Versions.dependency("dev.coordinator:coordinator-client-shaded:" + BuildFiles.VERSION, ""));
         Files.writeString(project.resolve("pom.xml"), Project.pom("billing", content));
         Project.runMaven(
@@ -89,7 +89,6 @@ final class QuarkusRun {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Dbilling.nodes=" + cluster.nodes().endpointList(),
                         "-Dbilling.instance=" + instance,
-                        "-Dbilling.interval=1s",
                         "-jar",
                         jar.toString())
                 .directory(folder.toFile())

@@ -1,5 +1,6 @@
 package dev.coordinator.system.compatibility;
 
+import dev.coordinator.testing.InstalledTools;
 import dev.coordinator.testing.PastRelease;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +11,13 @@ record Release(String version) {
 
     static Release latest() {
         return new Release(PastRelease.latest().version());
+    }
+
+    /** Without one, the test is skipped. */
+    static Path builtCheckout() {
+        String checkout = System.getProperty("upgrade.from", "");
+        InstalledTools.require(!checkout.isEmpty(), "an earlier release (-Dupgrade.from, .ci/build-release)");
+        return Path.of(checkout);
     }
 
     /**

@@ -20,17 +20,9 @@ record Situation(
         Consumer<ProgramOutput> check) {
 
     private static final List<ProgramLanguage> LIBRARIES = List.of(JAVA, PYTHON, NODE, GO);
-    /** Only there can an inner call outlive its caller. */
-    private static final List<ProgramLanguage> ASYNCHRONOUS = List.of(PYTHON, NODE);
 
     /** The longest first, so that the others run while they wait. */
     static final List<Situation> ALL = List.of(
-            of(
-                            "beside-long-job",
-                            "a long first job delays others only at the start",
-                            LIBRARIES,
-                            has("ran long", "ran short"))
-                    .with(NodeStart.AFTER_ONE_CALL),
             of("endless-listener", "a daily job runs beside a listener that never returns", SPRING, has("ran daily")),
             of(
                     "slow-listener",
@@ -42,18 +34,9 @@ record Situation(
                     "with `coordinator.enabled=false`, a scheduled run follows a bean of 12 s",
                     SPRING,
                     has("bean started", "ran daily")),
-            of(
-                    "endless-loop",
-                    "a warning names the job that holds up a stop",
-                    List.of(SPRING, JAVA, PYTHON, NODE, GO),
-                    Situation::longStopIsVisible),
+            of("endless-loop", "a warning names the job that holds up a stop", SPRING, Situation::longStopIsVisible),
             of("refresh-awaits-grant", "a listener of the refresh can wait for the grant", SPRING, has("granted true")),
             of("server-after-loop", "no second instance works beside it", PYTHON, lacks("second instance works")),
-            of(
-                    "interrupted-job",
-                    "the lease isn't released while its child process works",
-                    JAVA,
-                    output -> assertThat(output.keepsLease()).isTrue()),
             of("ready-after-refresh", "a bean starts after the listeners of the refresh", SPRING, has("consumes")),
             of("ready-after-refresh-alone", "the same with `coordinator.enabled=false`", SPRING, has("consumes")),
             of(
@@ -76,30 +59,12 @@ record Situation(
                     .with(NodeStart.AFTER_REFUSAL),
             of("restart", "a call right after a restart of the context runs", SPRING, has("ran test")),
             of(
-                            "ticks",
-                            "a tick waits for a slow node, and doesn't overlap with the next",
-                            LIBRARIES,
-                            has("began 0", "ended 0", "began 1", "ended 1"))
-                    .with(NodeStart.AFTER_TWO_CALLS),
-            of(
                             "several-jobs",
-                            "three daily jobs behind one helper all run",
+                            "three daily jobs wait for a slow node, and then run at the same time",
                             LIBRARIES,
                             output -> assertThat(output.events())
                                     .contains("ran invoices", "ran reminders", "ran cleanup"))
                     .with(NodeStart.AFTER_THREE_CALLS),
-            of("recursion", "an export reads its six pages during a shutdown", ASYNCHRONOUS, has("page 6")),
-            of("unawaited-job", "a job that has outlived its tick records its work", ASYNCHRONOUS, has("recorded")),
-            of(
-                    "next-round",
-                    "a job that starts its next round ends at a stop",
-                    ASYNCHRONOUS,
-                    has("round 3").andThen(lacks("round 6"))),
-            of(
-                    "job-store",
-                    "a job that APScheduler has stored doesn't run on a standby",
-                    PYTHON,
-                    has("executed True").andThen(lacks("ran invoices"))),
             of("jms-registry", "a bean starts the registry of JMS listeners", SPRING_WITH_BROKER, has("a began 1")),
             of("kafka-registry", "a listener of the grant starts that of Kafka", SPRING_WITH_BROKER, has("a began 1")),
             of(
@@ -124,8 +89,6 @@ record Situation(
     /** When the program reaches the node. */
     enum NodeStart {
         AT_ONCE(0, false),
-        AFTER_ONE_CALL(1, false),
-        AFTER_TWO_CALLS(2, false),
         AFTER_THREE_CALLS(3, false),
         AFTER_REFUSAL(1, true);
 

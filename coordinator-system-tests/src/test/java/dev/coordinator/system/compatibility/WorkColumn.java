@@ -41,6 +41,12 @@ record WorkColumn(String title, Program program, String way, List<WorkTrial> tri
                 exemptions);
     }
 
+    /** Moves the trials so far to the stage "integration". */
+    WorkColumn slow() {
+        return new WorkColumn(
+                title, program, way, trials.stream().map(WorkTrial::slow).toList(), exemptions);
+    }
+
     WorkColumn exempt(WorkRule rule, String reason) {
         Map<WorkRule, String> more = new EnumMap<>(Map.of(rule, reason));
         more.putAll(exemptions);

@@ -65,12 +65,22 @@ final class WorkStage implements AutoCloseable {
         Files.createFile(folder.resolve(order));
     }
 
+    /** Sends TERM to the program. */
+    void terminate() {
+        programs.getLast().terminate();
+    }
+
+    /** Copies a file of {@code src/test/programs/work} into the program's working directory. */
+    void provide(String file) throws IOException {
+        Files.copy(ProgramLanguage.SOURCES.resolve("work").resolve(file), folder.resolve(file));
+    }
+
     String output() throws IOException {
         return programs.isEmpty() ? "" : programs.get(programs.size() - 1).output();
     }
 
     List<String> events() throws IOException {
-        return new ProgramOutput(output(), false).events();
+        return new ProgramOutput(output()).events();
     }
 
     void awaitEvent(String event) {

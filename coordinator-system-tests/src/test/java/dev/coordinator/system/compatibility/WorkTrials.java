@@ -1,10 +1,7 @@
 package dev.coordinator.system.compatibility;
 
-import static dev.coordinator.system.compatibility.WorkRule.CALLER_LEARNS_OF_A_SKIP;
-import static dev.coordinator.system.compatibility.WorkRule.DUE_RUN_IS_DONE_OR_REPORTED;
 import static dev.coordinator.system.compatibility.WorkRule.ERROR_TEXT_STAYS_ON_THE_HOST;
 import static dev.coordinator.system.compatibility.WorkRule.FAILED_WORK_FAILS_ITS_TERM;
-import static dev.coordinator.system.compatibility.WorkRule.INTERRUPTED_JOB_IS_UNFINISHED;
 import static dev.coordinator.system.compatibility.WorkRule.PLANNED_MOVE_WAITS;
 import static dev.coordinator.system.compatibility.WorkRule.RUNNING_WORK_KEEPS_THE_LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,20 +33,6 @@ final class WorkTrials {
 
     static final WorkTrial FAILED_STOP =
             WorkTrial.of("a stop that throws releases nothing", WorkTrials::failedStop, RUNNING_WORK_KEEPS_THE_LEASE);
-
-    static final WorkTrial SKIPPED_CALL = WorkTrial.of(
-            "a standby tells the caller of a skip, and names the job when it becomes primary",
-            WorkTrials::skippedCall,
-            DUE_RUN_IS_DONE_OR_REPORTED,
-            CALLER_LEARNS_OF_A_SKIP);
-
-    /** The interrupt ends only the job's wait for its part, which continues. */
-    static final WorkTrial INTERRUPTED_JOB = WorkTrial.of(
-                    "a job that a shutdown has interrupted isn't reported as finished, and its part keeps the lease",
-                    WorkTrials::interruptedJob,
-                    RUNNING_WORK_KEEPS_THE_LEASE,
-                    INTERRUPTED_JOB_IS_UNFINISHED)
-            .slow();
 
     private WorkTrials() {}
 
@@ -107,27 +90,6 @@ final class WorkTrials {
         assertErrorStaysOnHost(stage);
         stage.assertRivalWaits();
         assertThat(stage.published()).doesNotContain(PASSWORD);
-    }
-
-    private static void skippedCall(WorkStage stage) throws Exception {
-        stage.awaitRival();
-        stage.start();
-        stage.awaitEvent("caller skipped");
-        assertThat(stage.events()).doesNotContain("began");
-        stage.send("POST", "/instances/rival:leave", "{}");
-        stage.awaitEvent("began");
-        stage.awaitOutput("runs may be lost");
-        assertThat(stage.output()).containsPattern("runs may be lost.*: .*[Ii]nvoices");
-    }
-
-    private static void interruptedJob(WorkStage stage) throws Exception {
-        stage.startAsPrimary();
-        stage.tell("close");
-        stage.awaitEvent("interrupted");
-        await("the end of the call")
-                .until(() -> stage.events().stream().anyMatch(event -> event.matches("caller (failed|stopped|ran)")));
-        stage.assertRivalWaits();
-        assertThat(stage.events()).doesNotContain("caller ran");
     }
 
     private static void assertErrorStaysOnHost(WorkStage stage) throws Exception {

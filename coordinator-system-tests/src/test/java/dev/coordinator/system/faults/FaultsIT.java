@@ -59,6 +59,7 @@ final class FaultsIT {
     /** A short form of the long runs {@code upgrade} and {@code agent-tour}, so that these can't break unnoticed. */
     @Test
     @Tag("mixed-releases")
+    @Tag("stress")
     void guaranteesHoldThroughAnUpgradeAndTheFaultsOfAgents() throws Exception {
         InstalledTools.require(
                 System.getProperty("upgrade.from") != null, "an earlier release (-Dupgrade.from, .ci/build-release)");
