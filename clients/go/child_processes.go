@@ -18,7 +18,7 @@ var ignoredProcesses sync.Map
 // IgnoreProcess declares that a child process belongs to no work and no job, so that it and its descendants hold no lease.
 //
 // Go can't tell which goroutine has started a process. So each one that begins while the work or a job runs counts as
-// theirs, and the lease isn't released before it has ended.
+// theirs. If it still runs 10 s after them, the lease isn't released, but expires.
 func IgnoreProcess(child *os.Process) {
 	ignoredProcesses.Range(func(id, _ any) bool {
 		if process, _ := readProcess(id.(processID).pid); process.processID != id {
@@ -161,7 +161,7 @@ func (c *childProcesses) names() (names []string) {
 		for pid, process := range span.processes {
 			if !seen[pid] {
 				seen[pid] = true
-				names = append(names, fmt.Sprintf("%d (%s)", pid, process.name))
+				names = append(names, fmt.Sprintf("process %d (%s)", pid, process.name))
 			}
 		}
 	}

@@ -72,6 +72,57 @@ func TestProcessThatAJobLeavesHoldsTheLease(t *testing.T) {
 	until(t, p.hasReleased.Load)
 }
 
+// startWorkThatLeavesAProcess returns when the work has begun. Each call of the work is sent to the channel.
+func startWorkThatLeavesAProcess(p *testPool) <-chan struct{} {
+	calls := make(chan struct{}, 2)
+	p.start(func(ctx context.Context, epoch uint64) error {
+		startCat(p.T)
+		calls <- struct{}{}
+		return idle(ctx, epoch)
+	})
+	<-calls
+	return calls
+}
+
+// exhaustPatience lets the wait for the processes have begun long ago.
+func exhaustPatience(p *testPool) {
+	p.membership.change(func(time.Duration) {
+		p.membership.run.term.idleWait.since -= processPatience
+		p.membership.run.term.processWait.since -= processPatience
+	})
+}
+
+func TestProcessThatNeverEndsLetsTheLeaseExpire(t *testing.T) {
+	for _, shutsDown := range []bool{false, true} {
+		p := newTestPool(t)
+		startWorkThatLeavesAProcess(p)
+		p.isDraining.Store(true)
+		p.awaitRequest(`"awaitedJob":"process `)
+		if shutsDown {
+			p.shutDown()
+		}
+		exhaustPatience(p)
+		until(t, func() bool { return p.log.count("stops waiting for process") == 1 && p.log.count("expire") == 1 })
+		p.shutDown()
+		if err := p.membership.Wait(); err != nil || p.hasReleased.Load() {
+			t.Error(err, p.hasReleased.Load())
+		}
+	}
+}
+
+func TestProcessOnlyDelaysTheWorkAfterACancelledMove(t *testing.T) {
+	p := newTestPool(t)
+	calls := startWorkThatLeavesAProcess(p)
+	p.isDraining.Store(true)
+	p.awaitRequest(`"awaitedJob":"process `)
+	p.isDraining.Store(false)
+	if p.expectRenewals(); len(calls) > 0 {
+		t.Error("the work has started beside its process")
+	}
+	exhaustPatience(p)
+	<-calls
+}
+
 func TestProcessesOfTheRestOfTheApplicationHoldNothing(t *testing.T) {
 	p := newTestPool(t)
 	startCat(t) // before the term

@@ -42,7 +42,7 @@ func (g *grant) askOrWrite(now time.Duration, wall time.Time, r *request, questi
 	}
 	plan := &planJobs{Epoch: g.epoch, Now: wall.UTC()}
 	for _, job := range question {
-		job.isUnanswered = true
+		job.isUnanswered, job.askedAt = true, wall.Round(0)
 		plan.Jobs = append(plan.Jobs, jobToPlan{job.scheduledJob, job.lastRun, !g.mayStartRun(now)})
 	}
 	r.body["planJobs"] = plan
@@ -128,7 +128,7 @@ func (g *grant) hasSettledJobs(now, idleSince time.Duration) bool {
 	case now >= g.writesEnd():
 		return true
 	case hasNewEnd:
-		return now >= idleSince+g.valid
+		return now >= idleSince+endPatience
 	case isUnanswered:
 		return now >= idleSince+leavePatience
 	}

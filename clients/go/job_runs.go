@@ -5,8 +5,9 @@ import "time"
 const (
 	maxAskedJobs    = 100
 	maxFailingParts = 8
-	failuresInARow  = 3           // after which a job is a failing part
-	problemPause    = time.Second // before a question is repeated that a node couldn't answer
+	endPatience     = 20 * time.Second // for a node to record the end of a run; a majority serves again within that
+	failuresInARow  = 3                // after which a job is a failing part
+	problemPause    = time.Second      // before a question is repeated that a node couldn't answer
 )
 
 // jobRuns is what the jobs do in one term: when to ask a node about them, and which runs start, must stop or hold a move
@@ -14,6 +15,8 @@ const (
 type jobRuns struct {
 	jobs    []*jobState
 	running []*jobRun // oldest first
+
+	leftover string // a process for which the term waits
 
 	cursor      int           // the next question begins at this job, so that none starves
 	pausedUntil time.Duration // no question before
@@ -31,6 +34,7 @@ type jobState struct {
 	run     *jobRun // nil between two runs
 	lastRun *endedRun
 	next    time.Time // when to ask again; zero: not for the clock
+	askedAt time.Time // without a monotonic reading, so that it shows a wall clock that was set back
 
 	needsPlan     bool // it is new in this term, or an operator has changed something
 	isUnanswered  bool // a node may have recorded a start
@@ -61,7 +65,7 @@ func (j *jobRuns) question(now time.Duration, wall time.Time, mayStart bool) (as
 	}
 	for i := 0; i < len(j.jobs) && len(asked) < maxAskedJobs; i++ {
 		job := j.jobs[(j.cursor+i)%len(j.jobs)]
-		isDue := job.needsPlan || !job.next.IsZero() && !wall.Before(job.next)
+		isDue := job.needsPlan || wall.Before(job.askedAt) || !job.next.IsZero() && !wall.Before(job.next)
 		if job.run == nil && (job.isUnanswered || job.hasNewEnd || isDue && mayStart) {
 			asked = append(asked, job)
 		}
@@ -177,10 +181,13 @@ func (j *jobRuns) unsettled() (hasNewEnd, isUnanswered bool) {
 	return hasNewEnd, isUnanswered
 }
 
-// awaitedJob names the oldest run while the primary drains.
+// awaitedJob names the oldest run while the primary drains, or else a process that is left over.
 func (j *jobRuns) awaitedJob() string {
-	if !j.isDraining || len(j.running) == 0 {
+	switch {
+	case !j.isDraining:
 		return ""
+	case len(j.running) == 0:
+		return j.leftover
 	}
 	return j.running[0].job.Name
 }

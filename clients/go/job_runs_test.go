@@ -163,12 +163,23 @@ func TestJumpOfTheWallClockAndAnOperatorCauseAQuestion(t *testing.T) {
 	s.asks("")
 }
 
+func TestWallClockThatIsSetBackCausesOneQuestion(t *testing.T) {
+	s := newScriptedTerm(t, "a")
+	s.asks("a")
+	s.respond(s.plan(""))
+	s.jump = -time.Hour
+	s.asks("a")
+	s.respond(s.plan(""))
+	s.asks("")
+}
+
 func TestIdleJobsCauseNoRequests(t *testing.T) {
 	requestsInAnHour := func(names string) (count int) {
 		s := newScriptedTerm(t, names)
 		if s.send() != "" {
+			s.jump = 2 * time.Hour // only for the answer, whose times are then far ahead
 			s.respond(s.plan(""))
-			s.jump = -2 * time.Hour
+			s.jump = 0
 		}
 		for ; s.now < time.Hour; count++ {
 			s.await()

@@ -47,7 +47,7 @@ type grant struct {
 	isEnding  bool          // the stop can't be taken back, and no run starts
 	endReason string        // why the cluster has ended the lease, if it has
 	valid     time.Duration // the longest that a response has granted
-	keptUntil time.Duration // no release before, because something may still run on a server
+	keptUntil time.Duration // no release before, because something may still run
 
 	begin       time.Duration // of the work
 	stalls      time.Duration // unless the work reports progress
@@ -514,7 +514,8 @@ func (m *stateMachine) resumeWork(now time.Duration, g *grant) {
 	}
 }
 
-// keepLease follows an error after a request to stop. That may have ended only the wait for a statement on a server.
+// keepLease follows a process that is left over, or an error after a request to stop. That request may have ended only the
+// wait for a statement on a server.
 func (m *stateMachine) keepLease(now time.Duration, g *grant) {
 	if !m.isStandalone {
 		g.keptUntil = now + g.valid
@@ -652,8 +653,8 @@ func (m *stateMachine) expire(now time.Duration) {
 			m.released = m.grant.epoch
 		}
 		if m.silentUntil = m.grant.keptUntil; now < m.silentUntil {
-			warnf(m.logger, "%s: lets the lease of epoch %d expire, because the work or a job has returned an error "+
-				"after it was asked to stop. What it has started may still run", m.name, m.grant.epoch)
+			warnf(m.logger, "%s: lets the lease of epoch %d expire, because the work or a job hasn't stopped cleanly. "+
+				"What it has started may still run", m.name, m.grant.epoch)
 		}
 		m.grant, m.known = nil, true
 		m.sendNow(now)

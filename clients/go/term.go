@@ -10,6 +10,7 @@ import (
 const (
 	longStop        = 10 * time.Second // after which a stop causes a warning
 	longProcessWait = time.Second      // the same for processes that are left over
+	processPatience = 10 * time.Second // after which nothing waits for them, because they may be another goroutine's
 	minProcessPause = 20 * time.Millisecond
 )
 
@@ -36,9 +37,11 @@ func (w *wait) update(now time.Duration, isWaiting bool) {
 	}
 }
 
+func (w *wait) hasLasted(now, limit time.Duration) bool { return w.isWaiting && now >= w.since+limit }
+
 // mustWarn is true once in a wait that lasts this long.
 func (w *wait) mustWarn(now, limit time.Duration) bool {
-	if !w.isWaiting || w.hasWarned || now < w.since+limit {
+	if w.hasWarned || !w.hasLasted(now, limit) {
 		return false
 	}
 	w.hasWarned = true
@@ -56,7 +59,7 @@ func (r *run) supervise(now time.Duration) {
 		r.term = &term{grant: g, runs: map[*jobRun]*leaseContext{}, processes: &childProcesses{earlier: r.earlierProcesses}}
 	}
 	t, g := r.term, r.term.grant
-	if t.work == nil && !t.processes.holds(t.lastWork) {
+	if t.work == nil && (!t.processes.holds(t.lastWork) || t.processWait.hasLasted(now, processPatience)) {
 		r.machine.resumeWork(now, g)
 		if r.work != nil && !g.mustStop(now) {
 			r.startWork()
@@ -78,11 +81,17 @@ func (r *run) supervise(now time.Duration) {
 	isHeld := now < g.writesEnd()
 	waitsForProcesses := isIdle && t.processes.holdsAny() || t.work == nil && t.processes.holds(t.lastWork)
 	r.awaitProcesses(now, isHeld && waitsForProcesses)
-	if isIdle && (!isHeld || !waitsForProcesses && g.mayEnd(now) && g.hasSettledJobs(now, t.idleWait.since)) {
-		r.term = nil
-		r.machine.stopped(now, g)
-		signal(r.wake) // A later grant may be waiting.
+	hasWaited := !waitsForProcesses || t.idleWait.hasLasted(now, processPatience)
+	if !isIdle || isHeld && !(hasWaited && g.mayEnd(now) && g.hasSettledJobs(now, t.idleWait.since)) {
+		return
 	}
+	if isHeld && waitsForProcesses {
+		warnf(r.machine.logger, "%s: stops waiting for %s", r.machine.name, strings.Join(t.processes.names(), ", "))
+		r.machine.keepLease(now, g)
+	}
+	r.term = nil
+	r.machine.stopped(now, g)
+	signal(r.wake) // A later grant may be waiting.
 }
 
 func (r *run) startWork() {
@@ -159,13 +168,18 @@ func (c *leaseContext) stopIfAsked(now time.Duration) {
 // awaitProcesses looks for the processes again and again, less often as the wait lasts.
 func (r *run) awaitProcesses(now time.Duration, isWaiting bool) {
 	t := r.term
+	t.grant.runs.leftover = ""
 	if t.processWait.update(now, isWaiting); !isWaiting {
 		return
 	}
 	pause := shorter(check, longer(minProcessPause, (now-t.processWait.since)/10))
 	t.processes.noteInBackground(pause, r.wake)
-	if names := t.processes.names(); len(names) > 0 && t.processWait.mustWarn(now, longProcessWait) {
-		warnf(r.machine.logger, "%s: holds the lease of epoch %d until these processes have ended: %s. "+
+	names := t.processes.names()
+	if len(names) == 0 {
+		return
+	}
+	if t.grant.runs.leftover = names[0]; t.processWait.mustWarn(now, longProcessWait) {
+		warnf(r.machine.logger, "%s: holds the lease of epoch %d for %s. "+
 			"If one belongs to neither the work nor a job, call coordinator.IgnoreProcess",
 			r.machine.name, t.grant.epoch, strings.Join(names, ", "))
 	}

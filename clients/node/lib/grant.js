@@ -7,6 +7,8 @@ const { JobRuns } = require('./job-runs.js');
 
 /** @import { Checkpoints, LeaseEnd, StopReason } from '../index.cjs' */
 
+const CHILD_PATIENCE = 10_000; // ms for what is left over at a shutdown, or after the end of the lease
+
 /** One grant of the lease. Once it has ended it never returns. */
 class Grant {
   returned = false; // the work has ended, or hasn't begun because it must stop
@@ -14,7 +16,7 @@ class Grant {
   workChildren = new Children();
   jobChildren = new Children();
   validFor = 0; // the longest lease that a response has given
-  distrustedUntil = -Infinity; // until then, a statement that was cut off may still run on a server
+  distrustedUntil = -Infinity; // until then, a child or a statement that was cut off may still run
   signedToken = '';
   checkpoints = checkpointsOf({});
   writes = new CheckpointQueue();
@@ -24,6 +26,7 @@ class Grant {
   #reason = null; // for the work
   /** @type {LeaseEnd} */
   #endReason = 'LEASE_ENDED';
+  #childrenAwaitedUntil = Infinity;
   #progressDeadline;
 
   /**
@@ -62,6 +65,25 @@ class Grant {
     return this.workChildren.mayRun || this.jobChildren.mayRun;
   }
 
+  /** @returns {string[]} the children that run although the work has returned; its own come first */
+  get leftovers() {
+    return this.returned ? [...this.workChildren.names, ...this.jobChildren.names] : [];
+  }
+
+  /**
+   * A child that is left over prevents the release. It only delays a shutdown or the next term.
+   * Call this only after the work has returned.
+   *
+   * @param {number} now
+   * @param {boolean} isLeaving
+   * @returns {boolean}
+   */
+  awaitsChildren(now, isLeaving) {
+    const isLimited = (isLeaving || now >= this.end) && !this.jobs.running.size;
+    this.#childrenAwaitedUntil = isLimited ? Math.min(this.#childrenAwaitedUntil, now + CHILD_PATIENCE) : Infinity;
+    return this.hasChildren && now < this.#childrenAwaitedUntil;
+  }
+
   /**
    * The first reason stays.
    *
@@ -93,7 +115,7 @@ class Grant {
   }
 
   /**
-   * Notes that something has thrown while it stopped, which doesn't prove that it has ended.
+   * Notes that something may still run: it has thrown while it stopped, or is left over.
    *
    * @param {number} now
    */

@@ -33,7 +33,13 @@
  * @property {boolean} [givesWay]
  * @property {string} [revision]
  */
-/** @typedef {{ epoch: number, endReason(now: number): JobStopReason | null, distrust(now: number): void }} HeldLease */
+/**
+ * @typedef {object} HeldLease
+ * @property {number} epoch
+ * @property {string[]} leftovers
+ * @property {(now: number) => JobStopReason | null} endReason
+ * @property {(now: number) => void} distrust
+ */
 
 const MAX_ASKED = 100; // jobs in one question
 const RETRY = 1_000; // ms until a question is repeated
@@ -182,13 +188,15 @@ class JobRuns {
 
   /** @returns {{ failingParts?: object[], awaitedJob?: string } | undefined} the field `work` of a check-in */
   get workReport() {
-    const failing = [...this.#states].filter(([, state]) => state.failures >= FAILURES).slice(0, MAX_FAILING);
-    const [awaited] = this.isDraining ? [...(this.#awaited ?? []), ...this.running] : [];
-    if (!failing.length && !awaited) return undefined;
-    return {
-      failingParts: failing.map(([job, state]) => ({ job, reason: state.failure })),
-      awaitedJob: awaited?.job.description.name,
-    };
+    const [leftover] = this.#lease.leftovers;
+    const waitingWork = leftover && !this.#closes && !this.isDraining ? [{ member: 'work', reason: `waits for ${leftover}` }] : [];
+    const failingJobs = [...this.#states]
+      .filter(([, state]) => state.failures >= FAILURES)
+      .map(([job, state]) => ({ job, reason: state.failure }));
+    const failingParts = [...waitingWork, ...failingJobs].slice(0, MAX_FAILING);
+    const [oldest] = this.running;
+    const awaitedJob = this.isDraining ? (oldest?.job.description.name ?? leftover) : undefined;
+    return failingParts.length || awaitedJob ? { failingParts, awaitedJob } : undefined;
   }
 
   /**

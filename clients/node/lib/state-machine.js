@@ -240,7 +240,7 @@ class MembershipStateMachine {
     if (!grant.returned) return;
     if (!closes && !grant.jobs.stepsDown) {
       if (!grant.workChildren.mayRun) grant.resume(now);
-    } else if (grant.jobs.allowsRelease(now) && !grant.hasChildren) {
+    } else if (!grant.awaitsChildren(now, this.#leaving) && grant.jobs.allowsRelease(now)) {
       this.#giveUp(now, grant);
     }
   }
@@ -249,11 +249,15 @@ class MembershipStateMachine {
     grant.stopped = true;
     const unreported = grant.jobs.unreported.join(', ');
     if (unreported) this.#logger.warn(`${this.#name}: the end of these jobs isn't recorded, so they count as interrupted: ${unreported}`);
+    if (grant.hasChildren) {
+      this.#logger.warn(`${this.#name}: stops waiting for ${grant.leftovers.join(', ') || 'child processes'}`);
+      grant.distrust(now);
+    }
     if (grant !== this.grant) return;
     if (this.hasRivals && now < Math.min(grant.distrustedUntil, grant.writesEnd)) {
       this.#silentUntil = grant.distrustedUntil;
-      this.#logger.warn(`${this.#name}: lets the lease of epoch ${grant.epoch} expire, because the work or a job has thrown `
-        + 'while it stopped. What it has begun may still run');
+      this.#logger.warn(`${this.#name}: lets the lease of epoch ${grant.epoch} expire, because the work or a job hasn't `
+        + 'stopped cleanly. What it has begun may still run');
     }
     if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
     grant.end = Math.min(grant.end, now + LEAVE_PATIENCE); // for writes that still wait

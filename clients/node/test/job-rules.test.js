@@ -395,3 +395,55 @@ test('an epoch below the highest is refused, and logged once', (t) => {
   assert.equal(primary.machine.grant, null);
   assert.match(primary.warnings.join('\n'), /^p\/a: starts no work in epoch 1, because it has had epoch 7 already.*$/);
 });
+
+/**
+ * Lets the work leave a process behind.
+ *
+ * @param {Primary} primary
+ */
+function leaveProcess(primary) {
+  const children = { mayRun: true, names: ['process 9 (sleep)'] };
+  Object.assign(primary.grant, { workChildren: children });
+  return () => Object.assign(children, { mayRun: false, names: [] });
+}
+
+for (const ends of [false, true]) {
+  test(`a shutdown waits 10 s after the last run for a process that ${ends ? 'ends, and releases' : 'stays, and releases nothing'}`, (t) => {
+    const primary = new Primary(t, ['a']), endProcess = leaveProcess(primary);
+    primary.start('a');
+    primary.machine.leave(primary.now);
+    primary.stopWork();
+    primary.now += 30_000;
+    primary.end('a');
+    primary.respond();
+    primary.now += 9_999;
+    assert.deepEqual([primary.releases, primary.machine.over], [false, '']);
+    if (ends) endProcess();
+    primary.now += 1;
+    assert.deepEqual([primary.releases, primary.machine.over], ends ? [true, ''] : [false, 'left']);
+    assert.equal(primary.warnings.includes('p/a: stops waiting for process 9 (sleep)'), !ends);
+  });
+}
+
+test('a process that stays does not prevent the term after a lost lease', (t) => {
+  const primary = new Primary(t, []);
+  leaveProcess(primary);
+  primary.now += VALID;
+  primary.stopWork();
+  assert.equal(primary.request, null);
+  primary.now += 10_000;
+  assert(primary.releases);
+});
+
+test('the cluster learns which process delays a move, and then the work', (t) => {
+  const primary = new Primary(t, []), endProcess = leaveProcess(primary);
+  primary.order(DRAINING);
+  primary.stopWork();
+  primary.now += 60_000;
+  assert.deepEqual([primary.releases, primary.request?.body.work?.awaitedJob], [false, 'process 9 (sleep)']);
+  primary.order({});
+  assert.deepEqual(primary.awaitRequest().body.work?.failingParts, [{ member: 'work', reason: 'waits for process 9 (sleep)' }]);
+  assert(primary.workMustStop);
+  endProcess();
+  assert(!primary.workMustStop);
+});

@@ -9,6 +9,7 @@ from ._process_tree import ProcessTree
 
 LEFTOVER = 1.0  # seconds after which what an activity has left behind causes a warning
 LONG_STOP = 10.0  # seconds after which a stop causes a warning
+PROCESS_PATIENCE = 10.0  # seconds for processes that are left over at a shutdown, or after the end of the lease
 
 # The activities of all members that the current thread or task is part of.
 ACTIVITIES: "ContextVar[Tuple[Activity, ...]]" = ContextVar("coordinator_activities", default=())
@@ -24,6 +25,7 @@ class Activity:
     def __init__(self, name: str, grant: Grant, is_job: bool, changed: Callable[[], None]) -> None:
         self.name, self.grant, self.is_job = name, grant, is_job
         self.returned = False
+        self.is_abandoned = False  # nothing waits for its processes any more
         self.children = ProcessTree(changed)
         self.reports_leftovers_at: Optional[float] = None
         self._calls: "Set[Future[Any]]" = set()
@@ -49,8 +51,13 @@ class Activity:
         return [*(["a function in an executor"] if self._calls else []), *self.children.names]
 
     @property
+    def finished(self) -> bool:
+        """Whether only its processes may still run."""
+        return self.returned and not self._calls
+
+    @property
     def ended(self) -> bool:
-        return self.returned and not self.leftovers
+        return self.finished and (self.is_abandoned or not self.children.names)
 
 
 class Activities:
@@ -60,6 +67,7 @@ class Activities:
         self.all: List[Activity] = []
         self._name, self._log = name, log
         self._reports_stop_at: Optional[float] = None
+        self._abandons_at = math.inf
 
     def add(self, activity: Activity) -> None:
         self.all.append(activity)
@@ -72,6 +80,22 @@ class Activities:
             activity.grant.holds.discard(activity)
             self.all.remove(activity)
         return bool(ended)
+
+    def abandon_processes(self, now: float, is_leaving: bool) -> None:
+        """A process that is left over prevents the release. It only delays a shutdown or the next term."""
+        if not self.all or not all(each.finished and (is_leaving or now >= each.grant.end) for each in self.all):
+            self._abandons_at = math.inf
+            return
+        self._abandons_at = min(self._abandons_at, now + PROCESS_PATIENCE)
+        if now < self._abandons_at:
+            return
+        for activity in self.all:
+            grant, names = activity.grant, ", ".join(activity.leftovers)
+            if names:
+                line = "%s: stops waiting for %s; the lease of epoch %d isn't released"
+                self._log.warning(line, self._name, names, grant.epoch)
+                grant.withhold_release(now)
+            activity.is_abandoned = True
 
     def delay_work(self, grant: Grant) -> bool:
         """Whether the work of this grant would run beside what earlier work, or an earlier epoch, has left."""

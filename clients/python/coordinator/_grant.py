@@ -1,10 +1,13 @@
 """One grant of the lease, and why its work must stop. Times are in seconds of the lease clock."""
 import math
-from typing import Optional, Set
+from typing import TYPE_CHECKING, Any, Dict, Optional, Set
 
 from ._checkpoints import CheckpointQueue, Checkpoints
 from ._job_term import JobTerm
 from ._stop_reason import StopReason
+
+if TYPE_CHECKING:
+    from ._activity import Activity
 
 
 class Grant:
@@ -17,12 +20,12 @@ class Grant:
         self.jobs = jobs
         self.returned = False  # the work has ended, or will never begin
         self.has_failed = False  # that work
-        self.holds: Set[object] = set()  # the activities for which the lease is held
-        self.earlier_holds: Set[object] = set()  # those of the grant that this one has replaced
+        self.holds: Set["Activity"] = set()  # the activities for which the lease is held
+        self.earlier_holds: Set["Activity"] = set()  # those of the grant that this one has replaced
         self.resumptions = 0  # how often a request to stop was taken back
         self.restarts = False  # the work still follows such a request, and then starts again
         self.settles_by = math.inf  # until when the release waits for a node to record the runs
-        self.unsafe_until = -math.inf  # no release before that, because a statement may still run on a server
+        self.unsafe_until = -math.inf  # no release before that, because a statement or a process may still run
         self.stopped = False  # the work, the runs and all that they have started have ended
         self.stalls = begin + progress_deadline  # unless the work reports progress
         self.signed_token: Optional[str] = None
@@ -56,6 +59,10 @@ class Grant:
         self._reason = None
         return True
 
+    def withhold_release(self, now: float) -> None:
+        if now < self.writes_end:  # a process that has replaced this one waits for the release too
+            self.unsafe_until = now + self.valid
+
     def stop_reason(self, now: float) -> Optional[StopReason]:
         if self._reason or now < min(self.end, self.stalls):
             return self._reason
@@ -72,6 +79,13 @@ class Grant:
         if self.stopped or now >= self.end:
             return math.inf
         return self.jobs.time_to_question(now, self.may_start_runs(now))
+
+    def attach_work_report(self, body: Dict[str, Any]) -> None:
+        """Also names what is left over, if a move or the next call of the work waits for it."""
+        left = [(activity, name) for activity in self.holds if activity.returned for name in activity.leftovers]
+        delays_move = next((name for _, name in left if self.returned), "")
+        delays_work = next((name for activity, name in left if not activity.is_job and not self.stop), "")
+        self.jobs.attach_work_report(body, delays_move, delays_work)
 
     def progress(self, now: float) -> None:
         if now < self.stalls:

@@ -4,7 +4,6 @@ It follows the rules in docs/reference/job-protocol.md. A node plans the jobs; t
 """
 import math
 from datetime import datetime
-from itertools import islice
 from typing import Any, Dict, List, Mapping, Optional, Set
 
 from ._failure import type_of
@@ -15,6 +14,8 @@ MAX_QUESTION = 100  # jobs
 MAX_FAILING_PARTS = 8
 FAILING = 3  # failed runs in a row
 PROBLEM_PAUSE = 1.0
+# How long a release waits for a node. After a failure of nodes, a majority serves again within 20 s.
+ANSWER_PATIENCE, END_PATIENCE = 5.0, 20.0
 
 
 class JobNews:
@@ -71,7 +72,9 @@ class JobTerm:
     def __init__(self, jobs: JobList, name: str, log: Any) -> None:
         self.runs: Dict[str, Run] = {}  # in progress, by the name of their job
         self.unsettled: Set[str] = set()  # jobs with an unreported end, or a question without an answer
+        self._unreported: Set[str] = set()  # those with such an end
         self._jobs, self._name, self._log = jobs, name, log
+        self._latest_wall = -math.inf
         self._next: Dict[str, float] = {}  # when to ask, by the wall clock; absent: now
         self._last_runs: Dict[str, Dict[str, str]] = {}
         self._failures: Dict[str, List[str]] = {}  # the causes of the latest failed runs in a row
@@ -84,8 +87,17 @@ class JobTerm:
         """Whether a move has waited long enough for the work to stop."""
         return self._move is not None and self._move.is_draining and self._move.is_closing
 
+    @property
+    def patience(self) -> float:
+        """How long a release waits for the unsettled jobs. A run whose end stays unreported counts as interrupted."""
+        return END_PATIENCE if self._unreported else ANSWER_PATIENCE
+
     def advance(self, now: float) -> None:
-        """Applies the deadlines that have passed."""
+        """Applies the deadlines that have passed, and notices a wall clock that was set back."""
+        wall = self._jobs.wall_clock()
+        if wall < self._latest_wall:
+            self._next.clear()
+        self._latest_wall = wall
         for run in self.runs.values():
             if now >= run.times_out:
                 self._interrupt(now, run, "TIMED_OUT")
@@ -128,9 +140,10 @@ class JobTerm:
             if planned.name not in self.unsettled:
                 continue
             self.unsettled.remove(planned.name)
+            self._unreported.discard(planned.name)
             self._next[planned.name] = planned.next
             for warning in planned.warnings:
-                self._log.warning("%s: %s", self._name, warning)
+                self._log.warning("%s: job %s: %s", self._name, planned.name, warning)
             if planned.start:
                 run = self.runs[planned.name] = Run(jobs[planned.name], planned.start, now)
                 starts.append(run)
@@ -179,16 +192,19 @@ class JobTerm:
             self._failures.pop(name, None)
         self._last_runs[name] = report
         self.unsettled.add(name)
+        self._unreported.add(name)
         del self.runs[name]
         self._next.pop(name, None)
 
-    def attach_work_report(self, body: Dict[str, Any]) -> None:
-        failing = ({"job": job, "reason": causes[-1]} for job, causes in self._failures.items() if len(causes) >= FAILING)
-        parts = list(islice(failing, MAX_FAILING_PARTS))
+    def attach_work_report(self, body: Dict[str, Any], delays_move: str, delays_work: str) -> None:
+        """The last two name what is left over, or are empty."""
+        parts = [{"member": "work", "reason": "waits for " + delays_work}] if delays_work else []
+        parts += ({"job": job, "reason": causes[-1]} for job, causes in self._failures.items() if len(causes) >= FAILING)
         if parts:
-            body.setdefault("work", {})["failingParts"] = parts
-        if self.runs and self._move and self._move.is_draining:
-            body.setdefault("work", {})["awaitedJob"] = next(iter(self.runs))  # the oldest
+            body.setdefault("work", {})["failingParts"] = parts[:MAX_FAILING_PARTS]
+        awaited = next(iter(self.runs), delays_move)  # the oldest run
+        if awaited and self._move and self._move.is_draining:
+            body.setdefault("work", {})["awaitedJob"] = awaited
 
     def _admits(self, may_start: bool) -> bool:
         return may_start and not (self._move and self._move.is_closing)

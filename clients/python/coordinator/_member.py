@@ -404,6 +404,7 @@ class Member:
         if self._process != this_process():
             return  # a fork has no part in the membership
         with self._lock:
+            self._activities.abandon_processes(self._clock(), self._machine.leaving)
             if self._activities.remove_ended():
                 self._machine.expire(self._clock())
                 self._wake()

@@ -52,7 +52,7 @@ class StandaloneNode:
     def _plan(self, asked: Dict[str, Any], now: float) -> Dict[str, Any]:
         name = asked["job"]["name"]
         if "cron" in asked["job"]:
-            warning = f"job {name} doesn't run in standalone mode: a cron line needs a node (`coordinator-server dev`)"
+            warning = "it doesn't run in standalone mode: a cron line needs a node (`coordinator-server dev`)"
             warnings = [] if name in self._warned else [warning]
             self._warned.add(name)
             return {"name": name, "warnings": warnings}

@@ -192,7 +192,7 @@ class MembershipStateMachine:
                     body["planJobs"] = grant.jobs.question(grant.epoch, grant.may_start_runs(now))
                 else:
                     grant.writes.attach_to(body)
-                grant.jobs.attach_work_report(body)
+                grant.attach_work_report(body)
                 timeout = min(timeout, (grant.writes_end - now) / 2)  # leaves time to try another node
             elif self._released:
                 body.update(holdingEpoch=str(self._released), release=True)
@@ -318,8 +318,8 @@ class MembershipStateMachine:
         self.ask_about_jobs(now)
 
     def _withhold_release(self, now: float, grant: Grant, what: str) -> None:
-        if now < grant.end:
-            grant.unsafe_until = now + grant.valid
+        if now < grant.writes_end:
+            grant.withhold_release(now)
             line = "%s: %s has failed while it stopped, and may still act on a server. No lease is released for %.0f s"
             self._log.warning(line, self._name, what, grant.valid)
 
@@ -354,7 +354,7 @@ class MembershipStateMachine:
         if grant.stopped or not grant.returned or grant.holds or grant.jobs.runs:
             grant.settles_by = math.inf
             return
-        grant.settles_by = min(grant.settles_by, now + LEAVE_PATIENCE)
+        grant.settles_by = min(grant.settles_by, now + grant.jobs.patience)
         if grant.jobs.unsettled and now < min(grant.end, grant.settles_by):
             return
         if grant is self.grant:

@@ -95,6 +95,13 @@ class JobProtocolTest(unittest.TestCase):
         self.jump = 60
         self.assertIn("planJobs", self.request().body)
 
+    def test_wall_clock_that_is_set_back_causes_one_question(self) -> None:
+        self.become_primary("a")
+        self.plan()
+        self.jump = -3600
+        self.plan(next_in=-3540)
+        self.assertNotIn("planJobs", self.request().body)
+
     def test_idle_jobs_cost_no_requests(self) -> None:
         def requests_in_an_hour(jobs: int) -> int:
             self.setUp()
@@ -116,7 +123,7 @@ class JobProtocolTest(unittest.TestCase):
         self.request(within=3)
         self.respond(jobPlan={"jobs": [{"name": "0", "start": DUE, "warnings": ["missed 3 runs"]}]})
         self.assertEqual([len(self.plan()), len(self.plan())], [100, 49])
-        self.assertIn("billing/a: missed 3 runs", self.warnings())
+        self.assertIn("billing/a: job 0: missed 3 runs", self.warnings())
 
     def test_problem_or_refusal_delays_the_question_but_no_renewal(self) -> None:
         self.become_primary("a")
@@ -166,6 +173,17 @@ class JobProtocolTest(unittest.TestCase):
         self.machine.leave(self.now)
         self.machine.stopped(self.now, self.grant)
         self.now += 5
+        self.assertTrue(self.request().leaves)
+
+    def test_end_of_a_run_is_worth_the_wait_for_a_new_leader(self) -> None:
+        self.become_primary("a")
+        self.plan("a")
+        self.machine.leave(self.now)
+        self.machine.stopped(self.now, self.grant)
+        self.end("a")
+        self.now += 19
+        self.assertIn("planJobs", self.respond(status=503))
+        self.now += 1
         self.assertTrue(self.request().leaves)
 
     def test_move_lets_other_jobs_and_the_work_continue_until_the_awaited_run_has_ended(self) -> None:
@@ -263,6 +281,17 @@ class JobProtocolTest(unittest.TestCase):
         self.machine.leave(self.now)
         self.machine.stopped(self.now, self.grant, OSError())
         self.assertEqual((self.machine.next_request(self.now), self.machine.over), (None, "left"))
+
+    def test_reload_releases_the_lease_only_if_the_interrupted_run_does_not_throw(self) -> None:
+        for error in (None, OSError()):
+            self.setUp()
+            self.become_primary("a")
+            self.plan("a")
+            self.respond("SUPERSEDED", reason="ROLE_REASON_REPLACED", epoch=0, leaseValidMs=0)
+            self.machine.stopped(self.now, self.grant)
+            self.end("a", error)
+            request = self.machine.next_request(self.now)
+            self.assertEqual(bool(request and request.leaves), error is None)
 
     def test_job_is_a_failing_part_from_its_third_failure_until_a_success(self) -> None:
         self.become_primary("a")

@@ -171,7 +171,7 @@ class JobsTest(LoggedTest):
     def test_cron_line_needs_a_node(self) -> None:
         self.member.schedule("nightly", "0 3 * * * UTC", nothing)
         self.member.start()
-        self.await_log("job nightly doesn't run in standalone mode")
+        self.await_log("job nightly: it doesn't run in standalone mode")
 
 
 @unittest.skipUnless(URL, "needs a node")
