@@ -76,7 +76,7 @@ final class WorkTrials {
         stage.startAsPrimary();
         stage.send("PATCH", "/settings", "{\"drainTimeoutMs\": \"16000\"}");
         stage.beginSwitchover();
-        stage.awaitOutput("has had to stop for 10 s, but waits for the ");
+        stage.awaitOutput("has had to stop for 10 s, but waits for ");
         await("the end of the move").until(() -> stage.history().toString().contains("DRAIN_CALLED_OFF"));
         assertThat(stage.rivalIsPrimary()).isFalse();
         assertThat(stage.events()).doesNotContain("interrupted");
