@@ -259,8 +259,15 @@ record LeaseTransitions(ApplyContext context, Pool pool) {
         return pool.holder()
                 .map(holder -> holder.attributes().work().awaitedJob())
                 .filter(job -> !job.isEmpty())
-                .map(job -> Trigger.withComment(ChangeCause.TIMED_OUT, "its job " + job + " is still running"))
+                .map(job -> Trigger.withComment(ChangeCause.TIMED_OUT, describeAwaited(job)))
                 .orElse(Trigger.of(ChangeCause.TIMED_OUT));
+    }
+
+    /** The name of a job has no space, unlike that of a process that is left over. */
+    private String describeAwaited(String name) {
+        return name.contains(" ") && context.usesRules(RulesVersion.V11)
+                ? "its work has left " + name + " running"
+                : "its job " + name + " is still running";
     }
 
     /**

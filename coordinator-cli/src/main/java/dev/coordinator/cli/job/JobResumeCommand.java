@@ -29,7 +29,8 @@ public final class JobResumeCommand extends JobOperation {
                 JobServiceGrpc.getResumeJobMethod(),
                 request.setJob(jobName(cluster)).build()));
         Job job = response.getJob();
-        context.printResult(response, "The " + name(job) + " is not paused. For its next run: " + command("show", job));
+        context.printResult(
+                response, "The " + name(job) + " follows its schedule. For its next run: " + command("show", job));
         return ExitStatus.OK.code();
     }
 }

@@ -369,7 +369,9 @@ final class PrimaryMove {
             if (change.getCause() == ChangeCause.CHANGE_CAUSE_TIMED_OUT
                     && !change.getComment().isEmpty()) {
                 return "It did not stop in time, because " + SanitizedText.of(change.getComment())
-                        + ". Try again later, or add --interrupt-jobs.";
+                        + (change.getComment().startsWith("its job ")
+                                ? ". Try again later, or add --interrupt-jobs."
+                                : ". End that, and try again.");
             }
             return switch (change.getCause()) {
                 case CHANGE_CAUSE_TIMED_OUT ->
