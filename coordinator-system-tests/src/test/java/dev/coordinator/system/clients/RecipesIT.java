@@ -140,14 +140,8 @@ final class RecipesIT {
 
     @Test
     void webSocketsFollowThePrimaryWhenItFreezes() throws Exception {
-        InstalledTools.require("node");
         Path haproxy = InstalledTools.require("haproxy");
-        Path program = Files.copy(RECIPES.resolve("gateway.mjs"), folder.resolve("gateway.mjs"));
-        Path modules = Files.createDirectory(folder.resolve("node_modules"));
-        String installed = modules.resolve("coordinator-client").toString();
-        assertThat(start("cp", "-r", CLIENTS.resolve("node").toString(), installed)
-                        .waitFor())
-                .isZero();
+        Path program = installForNode(RECIPES.resolve("gateway.mjs"));
         List<Integer> ports = FreePorts.draw(3);
         Process first = start("node", program.toString(), "a", ports.get(0).toString());
         await().atMost(PATIENCE).until(() -> node.rest().passesProbe("/v1/pools/gateway/instances/a:primary"));
@@ -170,6 +164,21 @@ final class RecipesIT {
         await().atMost(PATIENCE).until(client.closed::isDone);
 
         assertThat(connect(ports.get(2)).epoch.join()).isGreaterThan(epoch);
+    }
+
+    @Test
+    void firstJobOfTheGuideForNodeRuns() throws Exception {
+        String job = "/v1/pools/billing/jobs/invoices";
+        Process program = start(
+                "node",
+                installForNode(CLIENTS.resolve("examples/nightly/nightly.mjs")).toString());
+        await("the record of the job")
+                .ignoreExceptions()
+                .until(() -> node.rest().read(job).getAsJsonObject("job").has("nextRun"));
+
+        node.rest().send("POST", job + ":run", "{}");
+
+        await().untilAsserted(() -> assertThat(output(program)).contains("invoices for"));
     }
 
     @Test
@@ -243,6 +252,16 @@ final class RecipesIT {
     @Test
     void nodeClientRunsJobsWithARealNode() throws Exception {
         assertPasses("node", "node", "test/jobs.test.js");
+    }
+
+    /** Returns a copy of the program, beside which the client is installed. */
+    private Path installForNode(Path program) throws IOException, InterruptedException {
+        InstalledTools.require("node");
+        Path installed = Files.createDirectory(folder.resolve("node_modules")).resolve("coordinator-client");
+        assertThat(start("cp", "-r", CLIENTS.resolve("node").toString(), installed.toString())
+                        .waitFor())
+                .isZero();
+        return Files.copy(program, folder.resolve(program.getFileName()));
     }
 
     private static String twoPorts() {
