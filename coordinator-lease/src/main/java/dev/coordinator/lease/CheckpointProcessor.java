@@ -6,8 +6,10 @@ import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.LongFunction;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,21 +53,23 @@ final class CheckpointProcessor {
                     before.receipts().contains(receipt) ? CheckpointResult.CONFIRMED : notHolder(write));
         }
         SortedMap<String, String> after = before.valuesAfter(write.values());
+        long growth = growth(pool, after, write.values().keySet());
+        long moreBytes = moreBytes(pool, after, growth);
         Optional<CheckpointResult> rejection = rejection(
                 pool,
                 write.values(),
                 after,
-                bytes -> budget.servesWork()
-                        ? budget.refusalOfWork(pool, checkIn.account(), bytes)
-                        : budget.refusalOfMore(pool, checkIn.account(), bytes));
+                () -> budget.servesWork()
+                        ? budget.refusalOfWork(pool, checkIn.account(), moreBytes)
+                        : budget.refusalOfMore(pool, checkIn.account(), moreBytes));
         if (rejection.isPresent()) {
             return CheckInExtras.NONE.withWrite(rejection.get());
         }
-        if (moreBytes(pool, after) > 0) {
+        if (moreBytes > 0) {
             budget.charge(pool, checkIn.account());
         }
         long clusterEpoch = context.idAllocator().lastEpoch();
-        store(pool, after, write.epoch(), clusterEpoch, before.announcedUntil(), before.receiptsWith(receipt));
+        store(pool, after, growth, write.epoch(), clusterEpoch, before.announcedUntil(), before.receiptsWith(receipt));
         return CheckInExtras.NONE
                 .withWrite(CheckpointResult.CONFIRMED)
                 .withCheckpoints(delivered(pool, checkIn.jobs()));
@@ -116,12 +120,14 @@ final class CheckpointProcessor {
         }
         PoolCheckpoints before = pool.checkpoints();
         SortedMap<String, String> after = (update.clear() ? PoolCheckpoints.NONE : before).valuesAfter(update.values());
+        long growth = growth(pool, after);
+        long bytes = moreBytes(pool, after, growth);
         // An operator must be able to pause a job in a full cluster, and that request is a checkpoint.
         Optional<CheckpointResult> rejection = rejection(
                 pool,
                 update.values(),
                 after,
-                bytes -> budget.servesWork()
+                () -> budget.servesWork()
                         ? budget.refusalOfDecision(bytes)
                                 .flatMap(full -> budget.refusalOfWork(pool, PoolShare.NO_ACCOUNT, bytes))
                         : budget.refusalOfReserve(pool, PoolShare.NO_ACCOUNT, bytes));
@@ -129,7 +135,7 @@ final class CheckpointProcessor {
             return rejection.get().toRejection();
         }
         // Without receipts: a write that this has replaced must not be confirmed again.
-        store(pool, after, 0, clusterEpochAfter(pool, update), endOfAnnouncement(pool), List.of());
+        store(pool, after, growth, 0, clusterEpochAfter(pool, update), endOfAnnouncement(pool), List.of());
         recordChange(pool, update, before.values());
         CommandResult updated = new CommandResult.CheckpointsUpdated(delivered(pool, ReportedJobs.NONE));
         pools.reschedule(context, pool);
@@ -169,21 +175,46 @@ final class CheckpointProcessor {
             Pool pool,
             SortedMap<String, String> changes,
             SortedMap<String, String> after,
-            LongFunction<Optional<BudgetRules.Refusal>> refusalOfBytes) {
+            Supplier<Optional<BudgetRules.Refusal>> refusalOfBudget) {
         return PoolCheckpoints.rejectionOf(changes, rules())
                 .or(() -> PoolCheckpoints.rejectionBySize(after, rules()))
                 .or(() -> rejectionByAllCheckpoints(pool.checkpoints(), after))
-                .or(() -> refusalOfBytes
-                        .apply(moreBytes(pool, after))
+                .or(() -> refusalOfBudget
+                        .get()
                         .map(refusal ->
                                 new CheckpointResult(CheckpointResult.WriteOutcome.CLUSTER_FULL, refusal.message())));
     }
 
+    /** By how many bytes the state grows with these values. Reads each of them. */
+    private static long growth(Pool pool, SortedMap<String, String> after) {
+        return StateSize.ofCheckpoints(after) - pool.checkpointBytes();
+    }
+
+    /** The same, if only these names have changed. For the run of a job, it reads one record and not all 1,000. */
+    private static long growth(Pool pool, SortedMap<String, String> after, Set<String> changed) {
+        SortedMap<String, String> oldValues = only(changed, pool.checkpoints().values());
+        SortedMap<String, String> newValues = only(changed, after);
+        // An empty map has a smaller fixed size, which would not cancel out.
+        return oldValues.isEmpty() || newValues.isEmpty()
+                ? growth(pool, after)
+                : StateSize.ofCheckpoints(newValues) - StateSize.ofCheckpoints(oldValues);
+    }
+
+    private static SortedMap<String, String> only(Set<String> names, SortedMap<String, String> values) {
+        SortedMap<String, String> selected = new TreeMap<>();
+        for (String name : List.copyOf(names)) {
+            String value = values.get(name);
+            if (value != null) {
+                selected.put(name, value);
+            }
+        }
+        return selected;
+    }
+
     /** The record of a job has the room for its largest size from the start, so a run never needs more. */
-    private long moreBytes(Pool pool, SortedMap<String, String> after) {
-        long bytes = StateSize.ofCheckpoints(after) - pool.checkpointBytes();
+    private long moreBytes(Pool pool, SortedMap<String, String> after, long growth) {
         long room = StateSize.ofUsableRecordRoom(StateSize.ofRecordRoom(after), after, rules());
-        return budget.servesWork() ? bytes + room - pool.recordRoomBytes(rules()) : bytes;
+        return budget.servesWork() ? growth + room - pool.recordRoomBytes(rules()) : growth;
     }
 
     private Optional<CheckpointResult> rejectionByAllCheckpoints(
@@ -206,11 +237,12 @@ final class CheckpointProcessor {
     private void store(
             Pool pool,
             SortedMap<String, String> values,
+            long growth,
             long epoch,
             long clusterEpoch,
             ClusterTime announcedUntil,
             List<PoolCheckpoints.Receipt> receipts) {
-        budget.noteCheckpoints(pool, StateSize.ofCheckpoints(values) - pool.checkpointBytes());
+        budget.noteCheckpoints(pool, growth);
         pools.setCheckpoints(
                 pool, new PoolCheckpoints(values, epoch, context.wallMillis(), clusterEpoch, announcedUntil, receipts));
         pools.ledger().recount(pool);
