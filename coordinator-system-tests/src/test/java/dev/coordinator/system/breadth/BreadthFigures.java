@@ -27,6 +27,7 @@ final class BreadthFigures {
     enum Part {
         CHECK_INS,
         CRON,
+        JOBS,
         FLEET,
         INSTALL,
         CONSOLE,
@@ -51,6 +52,7 @@ final class BreadthFigures {
         switch (part) {
             case CHECK_INS -> new CheckInTimes(TABLE, inputs).measure(folder);
             case CRON -> new CronTimes(TABLE, inputs).measure(folder);
+            case JOBS -> new ClientJobTimes(TABLE, inputs).measure(folder);
             case FLEET -> new FleetTimes(TABLE, inputs).measure(folder);
             case INSTALL -> new InstallTimes(TABLE, inputs).measure(folder);
             case CONSOLE -> new ConsoleTimes(TABLE, inputs).measure(folder);

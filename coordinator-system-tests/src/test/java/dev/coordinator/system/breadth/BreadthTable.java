@@ -9,14 +9,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** Measured times, in rows by feature, interface and size. Thread-safe. */
+/** Measured times and counts, in rows by feature, interface and size. Thread-safe. */
 final class BreadthTable {
 
     private final Map<String, Row> rows = new LinkedHashMap<>();
+    private final List<String> counts = new ArrayList<>();
 
     /** Returns the row with these headings, which is added by the first call. */
     synchronized Row row(String feature, String via, String size) {
         return rows.computeIfAbsent(feature + " | " + via + " | " + size, headings -> new Row());
+    }
+
+    synchronized void addCount(String feature, String via, String size, long number) {
+        counts.add("| " + feature + " | " + via + " | " + size + " | " + number + " |\n");
     }
 
     static String count(int number, String noun) {
@@ -29,6 +34,10 @@ final class BreadthTable {
                 |---|---|---|---|---|---|
                 """);
         rows.forEach((headings, row) -> text.append("| " + headings + " | " + row.figures() + " |\n"));
+        if (!counts.isEmpty()) {
+            text.append("\n| feature | interface | size | number |\n|---|---|---|---|\n");
+            counts.forEach(text::append);
+        }
         return text.toString();
     }
 

@@ -1,5 +1,8 @@
 package dev.coordinator.system.breadth;
 
+import dev.coordinator.system.jobs.ScheduledJob;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -37,6 +40,14 @@ final class DrawnInputs {
         List<String> teams = words(1 + count / 50);
         return words(count).stream()
                 .map(service -> prefix + "/" + teams.get(below(teams.size())) + "/" + service)
+                .toList();
+    }
+
+    /** Daily jobs, none of which is due within the next hour. */
+    List<ScheduledJob> idleJobs(int count) {
+        int hour = LocalTime.now(ZoneOffset.UTC).getHour();
+        return words(count).stream()
+                .map(name -> ScheduledJob.brief(name, below(60) + " " + (hour + 2 + below(21)) % 24 + " * * * UTC"))
                 .toList();
     }
 
