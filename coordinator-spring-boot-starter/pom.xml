@@ -145,6 +145,14 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <!-- It lost stop-timeout in 3.0.0. -->
+            <excludes combine.children="append">
+              <exclude>dev.coordinator.spring.CoordinatorProperties</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -100,9 +100,7 @@ public final class Coordinator implements AutoCloseable {
     public static Coordinator standalone() {
         new BackgroundLog(Coordinator.class)
                 .log(Level.WARNING, "standalone: there is no cluster, and every instance is primary");
-        return ClientTime.standaloneBuilderWithRisingEpochs(Time.system())
-                .closeAtExit(true)
-                .connect();
+        return ClientTime.standaloneBuilder(Time.system()).closeAtExit(true).connect();
     }
 
     /**

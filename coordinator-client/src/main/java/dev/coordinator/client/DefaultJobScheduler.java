@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.GuardedRun;
@@ -7,6 +8,7 @@ import dev.coordinator.client.internal.job.JobChannel.ReceivedRequests;
 import dev.coordinator.client.internal.job.JobScheduler;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
+import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.v1.FailingPart;
 import dev.coordinator.v1.JobDescription;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +36,9 @@ final class DefaultJobScheduler implements JobScheduler {
     private static final int MAX_NAME = 128;
     private static final int MAX_REASON = 256;
 
+    /** How long a run may take to end after the interrupt of its time limit. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
     private final JobContext context;
     private final RunGate gate;
     private final WorkReporter reporter;
@@ -44,6 +50,9 @@ final class DefaultJobScheduler implements JobScheduler {
     private boolean hasEnded;
 
     private volatile List<BrokenPart> otherBrokenParts = List.of();
+    private volatile Predicate<String> deletableJobs = _ -> false;
+    private volatile ElectionVeto hangVeto = _ -> {};
+    private Optional<String> reportedHang = Optional.empty();
     private Optional<JobTerm> term = Optional.empty();
     private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
     private long requestsSeq;
@@ -112,6 +121,24 @@ final class DefaultJobScheduler implements JobScheduler {
         context.wake().run();
     }
 
+    @Override
+    public void deleteUnusedRecords(Predicate<String> jobNames) {
+        deletableJobs = jobNames;
+    }
+
+    private synchronized boolean isUnusedRecord(String checkpoint) {
+        if (!checkpoint.startsWith(JobNames.RECORD)) {
+            return false;
+        }
+        String job = checkpoint.substring(JobNames.RECORD.length());
+        return deletableJobs.test(job) && !declared.containsKey(job);
+    }
+
+    @Override
+    public void vetoWhileARunHangs(ElectionVeto veto) {
+        hangVeto = veto;
+    }
+
     /** Returns whether the work may stop for a move that the cluster has requested. */
     boolean mayStepDown() {
         followRequests(true);
@@ -127,6 +154,7 @@ final class DefaultJobScheduler implements JobScheduler {
         term.ifPresent(current -> current.update(snapshot.checkpoints()));
         reportAwaitedJob(isAskedToStepDown);
         reportBrokenParts();
+        reportHang();
         if (!settled.isDone() && isSettled()) {
             settled.complete(null);
         }
@@ -146,7 +174,7 @@ final class DefaultJobScheduler implements JobScheduler {
     private synchronized void followDeclarations(Optional<Epoch> held) {
         boolean isNewTerm = !term.map(JobTerm::epoch).equals(held);
         if (isNewTerm) {
-            term = held.map(epoch -> new JobTerm(epoch, context));
+            term = held.map(epoch -> new JobTerm(epoch, context, this::isUnusedRecord));
         }
         if (isNewTerm || hasNewDeclarations) {
             term.ifPresent(current -> current.declare(declared));
@@ -181,9 +209,20 @@ final class DefaultJobScheduler implements JobScheduler {
         }
     }
 
+    private void reportHang() {
+        Optional<String> hang = gate.running().stream()
+                .filter(run -> run.hangs(context.time().nanoTime(), GRACE))
+                .map(run -> run.subject().name() + " has exceeded its time limit, and doesn't end")
+                .findFirst();
+        if (!hang.equals(reportedHang)) {
+            reportedHang = hang;
+            hangVeto.setVeto(hang);
+        }
+    }
+
     private void reportBrokenParts() {
-        List<BrokenPart> parts = term.stream()
-                .flatMap(current -> Stream.concat(otherBrokenParts.stream(), current.brokenParts().stream()))
+        List<BrokenPart> parts = Stream.concat(
+                        otherBrokenParts.stream(), term.stream().flatMap(current -> current.brokenParts().stream()))
                 .limit(MAX_FAILING_PARTS)
                 .toList();
         if (!parts.equals(reportedParts)) {

@@ -13,12 +13,12 @@ import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.client.internal.NamedWork;
+import dev.coordinator.client.internal.PlatformLeave;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.client.internal.job.JobScheduler;
-import dev.coordinator.client.internal.job.SkippedRuns;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
@@ -56,7 +56,7 @@ final class DefaultMembership
                 ResponseHandler,
                 JobChannel.Provider,
                 JobScheduler.SchedulerProvider,
-                SkippedRuns,
+                PlatformLeave,
                 ElectionVeto.VetoProvider,
                 WorkReporter.ReporterProvider,
                 LeaseTerms.TermsProvider,
@@ -100,7 +100,6 @@ final class DefaultMembership
     private final RunGate runGate;
     private final DefaultJobScheduler scheduler;
     private final NamedWork listenerWork;
-    private final SkippedJobs skippedJobs = new SkippedJobs();
 
     private final JobChannel jobChannel =
             new JobChannel(report -> updateReportedState(state -> state.withJobs(report)));
@@ -127,6 +126,8 @@ final class DefaultMembership
     private volatile Optional<Effect.StopApplication> latestStop = Optional.empty();
     /** Completes when the application has followed the latest request to stop. */
     private CompletableFuture<Void> applicationStopped = CompletableFuture.completedFuture(null);
+    /** The listener's part of that. */
+    private CompletableFuture<Void> listenerStopped = CompletableFuture.completedFuture(null);
     /** When that stop causes a warning, unless it has ended or was cancelled. */
     private ClockDeadline longStop = ClockDeadline.NEVER;
     /** Incomplete while the state directory is being unlocked, which {@link #close} waits for. */
@@ -224,11 +225,6 @@ final class DefaultMembership
     }
 
     @Override
-    public void runSkipped(String job) {
-        skippedJobs.add(job);
-    }
-
-    @Override
     public LeaseTerms leaseTerms() {
         return snapshot.terms();
     }
@@ -286,7 +282,6 @@ final class DefaultMembership
         boolean wasRegistered = snapshot.registered();
         apply(now -> {
             connectionManager.returnToFirstNode(now);
-            skippedJobs.responseReceived(now, response.hasPrimary() && response.getEpoch() == 0);
             return stateMachine.handleResponse(now, seq, response);
         });
         if (!wasRegistered && snapshot.registered()) {
@@ -694,6 +689,18 @@ final class DefaultMembership
         }
     }
 
+    @Override
+    public CompletableFuture<Void> leaveWithPlatform() {
+        runGate.beginShutdownOfPlatform();
+        beginLeave();
+        return closed();
+    }
+
+    @Override
+    public void abandon() {
+        eventLoop.execute(() -> apply(_ -> abandonLeave()));
+    }
+
     /** Starts to leave without waiting for it. The membership ends within the close timeout after its last run. */
     void beginLeave() {
         eventLoop.execute(() -> {
@@ -719,7 +726,10 @@ final class DefaultMembership
                 var _ = eventLoop.schedule(context.closeTimeout(), () -> apply(_ -> abandonLeave()));
             }
         }));
-        var _ = runGate.allEnded().thenRun(() -> runsFinished.complete(null));
+        CompletableFuture<Void> unlimited = runGate.isPlatformShuttingDown()
+                ? CompletableFuture.allOf(runGate.allEnded(), listenerStopped)
+                : runGate.allEnded();
+        var _ = unlimited.thenRun(() -> runsFinished.complete(null));
     }
 
     private void endExitingWork() {
@@ -749,18 +759,6 @@ final class DefaultMembership
         return applicationStopped.isDone()
                 ? "has stopped, but no node has confirmed the release of its lease"
                 : "doesn't release its lease: it still waits for " + unfinishedWork();
-    }
-
-    private void warnOfSkippedJobs(Epoch epoch) {
-        List<String> jobs = skippedJobs.takePossiblyLost(leaseTerms().length().orElse(Duration.ZERO));
-        if (!jobs.isEmpty()) {
-            LOG.log(
-                    Level.WARNING,
-                    "{0} epoch={1} runs may be lost: this instance has skipped these jobs while no primary may have worked: {2}",
-                    instanceIncarnation,
-                    epoch,
-                    String.join(", ", jobs));
-        }
     }
 
     private String unfinishedWork() {
@@ -795,8 +793,7 @@ final class DefaultMembership
 
     /** Isn't interruptible: shutdown code often runs on an interrupted thread, and must still release the lease. */
     void awaitTermination() {
-        CompletableFuture<Void> closed =
-                termination.thenCompose(ended -> CompletableFuture.allOf(unlocked, warningWritten));
+        CompletableFuture<Void> closed = closed();
         long waitsLeft = isSimulated() ? MAX_SIMULATED_WAITS : Long.MAX_VALUE;
         do {
             var _ = awaitUninterruptibly(runsFinished, MAX_HOLDER_SLEEP);
@@ -807,6 +804,10 @@ final class DefaultMembership
                     "{0} did not leave in time; a lease that it still holds will expire",
                     instanceIncarnation);
         }
+    }
+
+    private CompletableFuture<Void> closed() {
+        return termination.thenCompose(ended -> CompletableFuture.allOf(unlocked, warningWritten));
     }
 
     /** Returns whether the future has completed in time. */
@@ -937,7 +938,6 @@ final class DefaultMembership
                 listenerNotifier.notifyPrimary(epoch);
                 taskRunners.forEach(runner -> runner.start(epoch));
                 LOG.log(Level.INFO, "{0} epoch={1} primary", instanceIncarnation, epoch);
-                warnOfSkippedJobs(epoch);
             }
             case Effect.StopApplication stop -> {
                 stopApplication(stop);
@@ -1010,8 +1010,9 @@ final class DefaultMembership
 
     private void stopApplication(Effect.StopApplication stopApplication) {
         latestStop = Optional.of(stopApplication);
+        listenerStopped = listenerNotifier.notifyStandby(stopApplication.reason());
         CompletableFuture<?>[] stops = Stream.concat(
-                        Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), scheduler.stopped()),
+                        Stream.of(listenerStopped, scheduler.stopped()),
                         taskRunners.stream().map(PrimaryTaskRunner::stop))
                 .toArray(CompletableFuture<?>[]::new);
         applicationStopped = CompletableFuture.allOf(stops).thenCompose(_ -> childrenEnded(stopApplication));

@@ -117,6 +117,7 @@ final class JobStart {
 
     private void ended(Run run) {
         run.failure()
+                .filter(_ -> job.executor().isEmpty())
                 .ifPresent(failure -> LOG.log(
                         Level.ERROR,
                         "%s epoch=%s the run of the job %s for %s has failed"

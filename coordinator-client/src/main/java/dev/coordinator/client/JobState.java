@@ -151,7 +151,7 @@ final class JobState {
         return switch (cause) {
             case TIME_LIMIT -> JobIncidentKind.JOB_INCIDENT_KIND_TIMED_OUT;
             case OPERATOR -> JobIncidentKind.JOB_INCIDENT_KIND_STOPPED;
-            case URGENT_MOVE, LEASE_ENDED -> JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED;
+            case URGENT_MOVE, LEASE_ENDED, PLATFORM -> JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED;
         };
     }
 

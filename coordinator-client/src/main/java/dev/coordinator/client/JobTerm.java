@@ -22,7 +22,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -42,20 +44,24 @@ final class JobTerm {
     /** A write has at most 64 names, and a start changes three. */
     private static final int MAX_UNDONE_AT_ONCE = 21;
 
+    private static final int MAX_DELETED_AT_ONCE = 64;
+
     private final Epoch epoch;
     private final JobContext context;
+    private final Predicate<String> isUnusedRecord;
     private final JobRecords records = new JobRecords();
     private final Map<String, JobState> jobs = new LinkedHashMap<>();
 
     private Optional<Request> request = Optional.empty();
     private Optional<Problem> problem = Optional.empty();
+    private boolean hasDeletedUnusedRecords;
     private long now;
 
     /** A write or a read, and what follows from its confirmation. */
     private record Request(PendingWrite write, Runnable onConfirmed) {}
 
     /** Why the latest request has failed. */
-    private record Problem(String text, long sinceNanos) {}
+    private record Problem(String text, long sinceNanos, boolean needsUpgrade) {}
 
     /**
      * Decision about a job.
@@ -66,7 +72,8 @@ final class JobTerm {
     private record Plan(
             JobState state, JobDecision decision, long notBefore, boolean wasPaused, Map<String, String> undo) {}
 
-    JobTerm(Epoch epoch, JobContext context) {
+    JobTerm(Epoch epoch, JobContext context, Predicate<String> isUnusedRecord) {
+        this.isUnusedRecord = isUnusedRecord;
         this.epoch = epoch;
         this.context = context;
     }
@@ -82,7 +89,10 @@ final class JobTerm {
 
     /** Takes the next step. Call it after each response, after each end of a run, and at {@link #untilNextDue}. */
     void update(EpochCheckpoints checkpoints) {
-        if (jobs.isEmpty() && request.isEmpty()) {
+        if (jobs.isEmpty()
+                && request.isEmpty()
+                && (hasDeletedUnusedRecords
+                        || checkpoints.known().values().keySet().stream().noneMatch(isUnusedRecord))) {
             records.distrust();
             return;
         }
@@ -94,11 +104,12 @@ final class JobTerm {
         if (records.takeChange() || now < before) {
             jobs.values().forEach(JobState::planAgain);
         }
-        boolean admitsRuns = context.gate().admitted().filter(epoch::equals).isPresent();
+        boolean admitsRuns =
+                context.gate().admittedForJobs().filter(epoch::equals).isPresent();
         jobs.values().forEach(state -> state.followStart(admitsRuns, now, context));
         if (request.isEmpty()) {
             jobs.values().removeIf(JobState::isObsolete);
-            if (mayRetry() && context.channel().hasDescribedJobs()) {
+            if (mayRetry() && (jobs.isEmpty() || context.channel().hasDescribedJobs())) {
                 sendNext(admitsRuns);
             }
         }
@@ -132,9 +143,13 @@ final class JobTerm {
         String text = failure.getMessage()
                 + (needsUpgrade ? ". Jobs get room of their own with `coordctl cluster finalize-upgrade`" : "");
         if (problem.filter(earlier -> earlier.text().equals(text)).isEmpty()) {
-            LOG.log(Level.WARNING, "{0} jobs wait until their records can be stored: {1}", context.instance(), text);
+            LOG.log(
+                    needsUpgrade ? Level.ERROR : Level.WARNING,
+                    "{0} jobs wait until their records can be stored: {1}",
+                    context.instance(),
+                    text);
         }
-        problem = Optional.of(new Problem(text, context.time().nanoTime()));
+        problem = Optional.of(new Problem(text, context.time().nanoTime(), needsUpgrade));
     }
 
     private boolean mayRetry() {
@@ -159,9 +174,31 @@ final class JobTerm {
         } else if (records.beginRead()) {
             Map<String, String> read = new HashMap<>();
             send(PendingWrite.readOfRecords(epoch, read::putAll), () -> records.read(read));
+        } else if (admitsRuns && !hasDeletedUnusedRecords) {
+            deleteUnusedRecords();
         } else {
             plan(admitsRuns);
         }
+    }
+
+    private void deleteUnusedRecords() {
+        Map<String, String> deletions = new TreeMap<>();
+        records.values().keySet().stream()
+                .filter(isUnusedRecord)
+                .limit(MAX_DELETED_AT_ONCE)
+                .forEach(name -> deletions.put(name, ""));
+        if (deletions.isEmpty()) {
+            hasDeletedUnusedRecords = true;
+            plan(true);
+            return;
+        }
+        write(
+                deletions,
+                () -> LOG.log(
+                        Level.WARNING,
+                        "{0} deleted the records of jobs that were renamed or removed, with any run that was due: {1}",
+                        context.instance(),
+                        deletions.keySet()));
     }
 
     /** The longest wait comes first, so that frequent jobs starve no other. */
@@ -175,7 +212,8 @@ final class JobTerm {
         }
         JobBatch batch = new JobBatch(
                 records.values(),
-                new JobBatch.Term(context.instance().instanceId(), epoch.number(), records.mayBeOld(), hasJobRoom()),
+                new JobBatch.PlanningPrimary(
+                        context.instance().instanceId(), epoch.number(), records.mayBeOld(), hasJobRoom()),
                 now);
         List<Plan> plans = new ArrayList<>();
         for (JobState state : due) {
@@ -259,9 +297,12 @@ final class JobTerm {
                 && jobs.values().stream().noneMatch(state -> state.hasStart() || (state.needsWrite() && !isRejected));
     }
 
+    /** Records that have no room count too: no job may run until an operator acts. */
     List<BrokenPart> brokenParts() {
-        return jobs.values().stream()
-                .flatMap(state -> state.asBrokenPart().stream())
+        return Stream.concat(
+                        problem.filter(Problem::needsUpgrade).stream()
+                                .map(lack -> new BrokenPart("job records", false, lack.text())),
+                        jobs.values().stream().flatMap(state -> state.asBrokenPart().stream()))
                 .toList();
     }
 }

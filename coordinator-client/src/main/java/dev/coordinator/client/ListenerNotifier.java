@@ -1,6 +1,6 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.JobCalls;
+import dev.coordinator.client.internal.ProcessExit;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +89,7 @@ final class ListenerNotifier {
 
     /** Whether the listener has called {@link System#exit}, so that it receives no further call. */
     synchronized boolean isExiting() {
-        return callbackThread.filter(JobCalls::isExiting).isPresent();
+        return callbackThread.filter(ProcessExit::isExiting).isPresent();
     }
 
     private synchronized void schedule() {

@@ -1,7 +1,5 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.job.GuardedRun;
-import dev.coordinator.client.internal.job.JobScheduler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -273,22 +271,6 @@ public interface Membership extends AutoCloseable {
     /** Schedules a job by {@link Schedule#delay}, as {@link #schedule(String, Schedule, Callable)} does. */
     default Registration schedule(String name, Duration delay, Callable<?> job) {
         return schedule(name, Schedule.delay(delay), job);
-    }
-
-    /** Runs a call on this thread if runs are admitted, and returns whether it has. Only a test of the Spring starter uses it. */
-    default boolean runIfPrimary(PrimaryTask call) throws Exception {
-        Optional<GuardedRun> admitted = JobScheduler.of(this).admit("a call", Optional.empty());
-        if (admitted.isEmpty()) {
-            return false;
-        }
-        try {
-            call.run(admitted.get().epoch());
-        } catch (Throwable failure) {
-            admitted.get().end(Optional.of(failure));
-            throw failure;
-        }
-        admitted.get().end(Optional.empty());
-        return true;
     }
 
     /**

@@ -2,7 +2,7 @@ package dev.coordinator.client;
 
 import com.google.common.base.Throwables;
 import dev.coordinator.client.internal.FailureText;
-import dev.coordinator.client.internal.JobCalls;
+import dev.coordinator.client.internal.ProcessExit;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -113,7 +113,7 @@ final class PrimaryTaskRunner implements Registration {
     void endIfExiting() {
         CompletableFuture<Void> done;
         synchronized (this) {
-            if (running.filter(JobCalls::isExiting).isEmpty()) {
+            if (running.filter(ProcessExit::isExiting).isEmpty()) {
                 return;
             }
             endWatch();

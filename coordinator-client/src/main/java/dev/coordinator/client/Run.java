@@ -1,6 +1,6 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.JobCalls;
+import dev.coordinator.client.internal.ProcessExit;
 import dev.coordinator.client.internal.job.GuardedRun;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,12 +11,13 @@ import java.util.function.Consumer;
 /** Run of a job or of another guarded call, which {@link RunGate} has admitted. Thread-safe. */
 final class Run implements GuardedRun {
 
-    /** Why the client interrupts a run. */
+    /** Why a run is interrupted. */
     enum Interruption {
         TIME_LIMIT("its time limit has ended"),
         OPERATOR("an operator has stopped it"),
         URGENT_MOVE("the lease must move now"),
-        LEASE_ENDED("its lease has ended");
+        LEASE_ENDED("its lease has ended"),
+        PLATFORM("its platform shuts down");
 
         final String text;
 
@@ -38,6 +39,7 @@ final class Run implements GuardedRun {
     private volatile Optional<Thread> thread = Optional.of(Thread.currentThread());
     private volatile Optional<Interruption> interruption = Optional.empty();
     private volatile Optional<Throwable> failure = Optional.empty();
+    private volatile boolean isPlatformShuttingDown;
     private boolean isEnding;
 
     Run(Subject subject, Epoch epoch, long beginNanos, ChildProcesses.Watch children, Consumer<Run> onEnd) {
@@ -70,8 +72,15 @@ final class Run implements GuardedRun {
         return interruption;
     }
 
+    /** Whether it has ignored the interrupt of its time limit for this long. */
+    boolean hangs(long nowNanos, Duration grace) {
+        return interruption.equals(Optional.of(Interruption.TIME_LIMIT))
+                && age(nowNanos).compareTo(subject.timeLimit().orElseThrow().plus(grace)) >= 0;
+    }
+
+    /** Synchronized, so that the thread has its interrupt when this is true. */
     @Override
-    public boolean wasInterrupted() {
+    public synchronized boolean wasInterrupted() {
         return interruption.isPresent();
     }
 
@@ -119,15 +128,29 @@ final class Run implements GuardedRun {
             }
             isEnding = true;
             failure = thrown;
+            boolean isCut = isPlatformShuttingDown
+                    && isOnCurrentThread()
+                    && (thrown.isPresent() || Thread.currentThread().isInterrupted());
             leaveThread();
+            if (isCut && !wasInterrupted()) {
+                interruption = Optional.of(Interruption.PLATFORM);
+            }
         }
         onEnd.accept(this);
         ended.complete(null);
     }
 
+    /** See {@link dev.coordinator.client.internal.PlatformLeave#leaveWithPlatform}. */
+    void beginShutdownOfPlatform() {
+        if (isOnCurrentThread()) {
+            end(Optional.empty());
+        }
+        isPlatformShuttingDown = true;
+    }
+
     /** Ends a run that has called {@link System#exit}. That call never returns, and waits for the shutdown hooks. */
     void endIfExiting() {
-        if (thread.filter(JobCalls::isExiting).isPresent()) {
+        if (thread.filter(ProcessExit::isExiting).isPresent()) {
             end(Optional.of(new IllegalStateException("the run has called System.exit")));
         }
     }

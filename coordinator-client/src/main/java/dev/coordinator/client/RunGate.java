@@ -37,6 +37,7 @@ final class RunGate {
 
     private JobRequests requests = JobRequests.getDefaultInstance();
     private boolean isOpen = true;
+    private volatile boolean isPlatformShuttingDown;
     private Optional<Doubt> doubt = Optional.empty();
 
     /** A run has thrown after its interrupt, so its statement may still run on a server. */
@@ -56,7 +57,7 @@ final class RunGate {
 
     /** Returns the epoch in which a run would begin now. None begins beside a run of an earlier epoch. */
     synchronized Optional<Epoch> admitted() {
-        if (!isOpen || (beforeMove.isPresent() && !delaysMove())) {
+        if (isPlatformShuttingDown || (beforeMove.isPresent() && !delaysMove())) {
             return Optional.empty();
         }
         return startable
@@ -64,11 +65,17 @@ final class RunGate {
                 .filter(epoch -> running.isEmpty() || running.getFirst().epoch().equals(epoch));
     }
 
+    /** The same for the run of a scheduled job. */
+    synchronized Optional<Epoch> admittedForJobs() {
+        return isOpen ? admitted() : Optional.empty();
+    }
+
     /** Begins a run on this thread, if this epoch admits it. */
     Optional<Run> begin(Epoch epoch, Run.Subject subject) {
         ChildProcesses.Watch watch = children.watch();
         synchronized (this) {
-            if (admitted().filter(epoch::equals).isEmpty()) {
+            Optional<Epoch> admitted = subject.due().isPresent() ? admittedForJobs() : admitted();
+            if (admitted.filter(epoch::equals).isEmpty()) {
                 return Optional.empty();
             }
             Run run = new Run(subject, epoch, time.nanoTime(), watch, this::remove);
@@ -99,6 +106,15 @@ final class RunGate {
     synchronized void setOpen(boolean opens) {
         isOpen = opens;
         wake.run();
+    }
+
+    void beginShutdownOfPlatform() {
+        isPlatformShuttingDown = true;
+        running().forEach(Run::beginShutdownOfPlatform);
+    }
+
+    boolean isPlatformShuttingDown() {
+        return isPlatformShuttingDown;
     }
 
     /** @param isMoving whether the cluster asks this primary to stop, or to hold its runs */

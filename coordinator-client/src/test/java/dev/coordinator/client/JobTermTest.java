@@ -44,7 +44,8 @@ final class JobTermTest {
                     time,
                     Thread::new,
                     Runnable::run,
-                    () -> {}));
+                    () -> {}),
+            _ -> false);
 
     private EpochCheckpoints delivered = EpochCheckpoints.NONE;
 

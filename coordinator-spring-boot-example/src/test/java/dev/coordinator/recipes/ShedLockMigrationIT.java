@@ -135,7 +135,7 @@ final class ShedLockMigrationIT {
     }
 
     private Runnable withBoth() {
-        return asTick(start("both", InvoiceJob.class, ShedLock.class)::sendInvoices);
+        return asTick(start("both", InvoiceJob.class, ShedLock.class, Scheduling.class)::sendInvoices);
     }
 
     private Runnable withCoordinator() {

@@ -2,112 +2,118 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Lease;
 import dev.coordinator.client.Member;
-import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.Registration;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.NamedWork;
+import dev.coordinator.client.internal.PlatformLeave;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
-import dev.coordinator.client.internal.StartQueue;
-import dev.coordinator.client.internal.job.FailingJob;
+import dev.coordinator.client.internal.job.DeclaredJob;
+import dev.coordinator.client.internal.job.GuardedRun;
+import dev.coordinator.client.internal.job.JobScheduler;
+import dev.coordinator.job.internal.JobLabels;
+import dev.coordinator.spring.ApplicationTerm.Stage;
 import dev.coordinator.time.Time;
-import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-/** Membership of this application in one pool. It joins and leaves, and has a {@link ApplicationTerm} whenever it is primary. */
+/** Membership of this application in one pool. It has an {@link ApplicationTerm} whenever it is primary. Thread-safe. */
 final class ApplicationMembership implements PrimaryListener, NamedWork {
 
-    /** How long a shutdown waits for the work of an interrupted run: once at its beginning, and once at its end. */
-    static final Duration CLEANUP_LIMIT = Duration.ofSeconds(5);
-
     private static final Log LOG = LogFactory.getLog(ApplicationMembership.class);
-
-    /** The longest that the client accepts. No other instance waits, so the application may take its time to stop. */
-    private static final Duration LOCAL_CLOSE_TIMEOUT = Duration.ofHours(1);
+    private static final int MAX_LABELS = 16;
 
     private final String name;
-    private final Optional<BiFunction<Member, PrimaryListener, Membership>> cluster;
+    private final boolean isLocal;
     private final ApplicationTerm.TermParts parts;
-    private final PoolRecords jobs;
+    private final Waits waits;
     private final Time time;
-    private final PrimaryRuns runs;
-    private final FailingJobs failingJobs;
+    private final FailingParts failingParts;
 
-    private volatile Optional<Joined> joined = Optional.empty();
+    /** With their registrations in the latest membership. */
+    private final Map<DeclaredJob, Registration> jobs = new LinkedHashMap<>();
+
+    private volatile Optional<Membership> joined = Optional.empty();
     private volatile Optional<ApplicationTerm> term = Optional.empty();
-    /** Leaves the pool when the work of an interrupted run has ended. */
-    private volatile Optional<Thread> lateLeave = Optional.empty();
+    private volatile Optional<Thread> leftBy = Optional.empty();
+    private volatile boolean wasRestored;
 
-    private record Joined(Membership membership, ApplicationStart start, Runnable close) {}
-
-    /** @param cluster joins the pool; empty with {@code coordinator.enabled=false} */
-    ApplicationMembership(
-            String name,
-            Optional<BiFunction<Member, PrimaryListener, Membership>> cluster,
-            ApplicationTerm.TermParts parts,
-            PoolRecords jobs,
-            InterruptedWork leftovers,
-            Duration stopTimeout,
-            Time time) {
+    /** @param isLocal whether {@code coordinator.enabled} is false, so that no other instance could take over */
+    ApplicationMembership(String name, boolean isLocal, ApplicationTerm.TermParts parts, Waits waits, Time time) {
         this.name = name;
-        this.cluster = cluster;
+        this.isLocal = isLocal;
         this.parts = parts;
-        this.jobs = jobs;
+        this.waits = waits;
         this.time = time;
-        this.runs = new PrimaryRuns(this::holds, leftovers, stopTimeout, time);
-        this.failingJobs = new FailingJobs(
-                failing -> joined().ifPresent(membership -> FailingJob.report(membership, failing)), time);
+        this.failingParts = new FailingParts(broken -> scheduler().ifPresent(own -> own.setBrokenParts(broken)), time);
     }
 
-    /** Callbacks wait until the membership is known. */
-    synchronized void join(Member self, ApplicationStart start) {
-        runs.open();
+    synchronized void join(Coordinator client, Member self) {
         term = Optional.empty();
-        jobs.forgetTerm();
-        Member member = jobs.announcedBy(self.inPool(name));
-        if (cluster.isPresent()) {
-            Membership membership = cluster.get().apply(member, this);
-            joined = Optional.of(new Joined(membership, start, membership::close));
-            LOG.info("joining the pool " + name + " as " + member.instanceId());
-        } else {
-            Coordinator standalone = ClientTime.standaloneBuilder(time)
-                    .closeTimeout(LOCAL_CLOSE_TIMEOUT)
-                    .connect();
-            joined = Optional.of(new Joined(standalone.join(member, this), start, standalone::close));
-            LOG.warn("coordinator.enabled=false: this instance always acts as primary. Use this for local development"
-                    + " only");
+        leftBy = Optional.empty();
+        Member member = self.inPool(name);
+        if (hasJobs() && member.labels().size() < MAX_LABELS) {
+            // A standby with the starter of 2.0.0 makes up no run after a primary without this label.
+            member = member.label(JobLabels.JOBS, JobLabels.UNLISTED);
         }
-        var _ = joined.orElseThrow().membership().onPrimaryChange(_ -> failingJobs.keepOnly(this::holds));
+        Membership membership = client.join(member, this);
+        JobScheduler scheduler = JobScheduler.of(membership);
+        scheduler.setOpen(false);
+        joined = Optional.of(membership);
+        jobs.replaceAll((job, _) -> register(job));
+        scheduler.deleteUnusedRecords(MethodSettings::isDefaultJobName);
+        if (!isLocal) {
+            scheduler.vetoWhileARunHangs(ElectionVeto.of(membership));
+            LOG.info("joining the pool " + name + " as " + member.instanceId());
+        }
     }
 
-    /**
-     * Returns when everything has started, or as soon as this instance has to stop: the client calls {@link #onStandby}
-     * only after that.
-     */
+    synchronized void addJob(DeclaredJob job) {
+        jobs.put(job, joined.isPresent() && leftBy.isEmpty() ? register(job) : () -> {});
+    }
+
+    synchronized void removeJob(DeclaredJob job) {
+        Optional.ofNullable(jobs.remove(job)).ifPresent(Registration::close);
+    }
+
+    synchronized boolean hasJobs() {
+        return !jobs.isEmpty();
+    }
+
+    /** The time of the test kit stands still during a run only on the client's own threads. */
+    private Registration register(DeclaredJob job) {
+        return scheduler()
+                .orElseThrow()
+                .add(
+                        isSimulated()
+                                ? new DeclaredJob(job.definition(), job.timeLimit(), Optional.empty(), job.body())
+                                : job);
+    }
+
     @Override
     public void onPrimary(Epoch epoch) {
-        Joined pool;
-        synchronized (this) {
-            if (joined.isEmpty()) {
-                return;
-            }
-            pool = joined.get();
+        Membership membership;
+        synchronized (this) { // Waits for the end of the join.
+            membership = joined.orElseThrow();
         }
-        Membership membership = pool.membership();
-        ApplicationTerm next = new ApplicationTerm(epoch, runs, parts, pool.start(), time);
-        failingJobs.keepOnly(epoch::equals);
-        jobs.beginTerm(membership, epoch);
-        runs.beginTerm(epoch);
+        boolean continuesTerm = term.map(ApplicationTerm::epoch).equals(Optional.of(epoch));
+        wasRestored =
+                continuesTerm ? wasRestored : membership.checkpoints(epoch).mayBeOld();
+        ApplicationTerm next = new ApplicationTerm(epoch, this, parts, waits, time);
         term = Optional.of(next);
-        pool.start().signal();
-        next.start(() -> holds(epoch) && isPrimary(), failure -> {
-            if (isLocal()) {
+        waits.signal();
+        next.start(failure -> {
+            if (isLocal) {
                 LOG.error("the application can't start, but stays primary, because coordinator.enabled=false", failure);
             } else {
                 membership.releaseAfterFailure(epoch, failure);
@@ -119,16 +125,10 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
     @Override
     public void onStandby(StandbyReason reason) {
         try {
-            term.ifPresent(ending -> ending.stop(reason, () -> staysPrimary(ending.epoch())));
+            term.ifPresent(ending -> ending.stop(reason));
         } finally {
-            jobs.endTerm();
+            failingParts.endTerm();
         }
-    }
-
-    private boolean staysPrimary(Epoch epoch) {
-        return !isLocal()
-                && joined().filter(membership -> membership.stopReason(epoch).isEmpty())
-                        .isPresent();
     }
 
     @Override
@@ -136,121 +136,113 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
         return term.map(ApplicationTerm::unfinished).orElse(List.of());
     }
 
-    /**
-     * Leaves the pool, after {@link PrimaryRuns#close}. If a run had to be interrupted, its work may end only when Spring
-     * shuts its executors down. The lease is then renewed until that work has ended, or until {@link #finishLeave}.
-     */
-    void leave() {
-        runs.finish(() -> false, false);
-        Optional<ApplicationTerm> interrupted = term;
-        if (interrupted.isEmpty() || !runs.hasInterrupted()) {
-            close();
-            return;
+    /** Begins a run on this thread, if the term has reached the stage and the client admits it. */
+    Optional<GuardedRun> admit(MethodSettings method, Stage wanted) {
+        Optional<GuardedRun> run = scheduler()
+                .filter(_ -> isOpen(wanted))
+                .flatMap(scheduler -> scheduler.admit(method.name(), method.maxDuration()));
+        if (run.isPresent() && !isOpen(wanted)) { // A stop may have looked for runs in between.
+            run.get().end(Optional.empty());
+            return Optional.empty();
         }
-        Thread thread = ApplicationTerm.thread("coordinator-leave", () -> {
-            try {
-                interrupted.get().stop(StandbyReason.CLOSED, () -> false);
-            } catch (IllegalStateException e) {
-                LOG.debug("the client learns of it when it asks for the stop", e);
-            }
-            close();
-        });
-        lateLeave = Optional.of(thread);
-        thread.start();
-        awaitLateLeave(time.nanoTime());
-        if (!unfinishedWork().isEmpty()) {
-            LOG.warn("holds the lease of the pool " + name + " for " + String.join(", ", unfinishedWork()));
+        return run;
+    }
+
+    /** Whether this instance works as the primary, and its term has reached the stage. */
+    boolean isOpen(Stage wanted) {
+        return stage().filter(stage -> stage.compareTo(wanted) >= 0 && stage != Stage.CLOSED)
+                .isPresent();
+    }
+
+    /** Whether this instance works as the primary, and its term has yet to reach the stage. */
+    boolean isBefore(Stage wanted) {
+        return stage().filter(stage -> stage.compareTo(wanted) < 0).isPresent();
+    }
+
+    private Optional<Stage> stage() {
+        return joined.flatMap(Membership::lease)
+                .map(Lease::epoch)
+                .filter(this::mayWork)
+                .map(epoch -> term.filter(latest -> latest.epoch().equals(epoch))
+                        .map(ApplicationTerm::stage)
+                        .orElse(Stage.BEGUN));
+    }
+
+    void setJobsOpen(boolean isOpen) {
+        scheduler().ifPresent(scheduler -> scheduler.setOpen(isOpen));
+    }
+
+    /** Waits until no run is in progress, or the lease has ended. In the test kit, a run may wait for the caller's time. */
+    void awaitRuns(Epoch epoch) {
+        JobScheduler scheduler = scheduler().orElseThrow();
+        while (!isSimulated() && holds(epoch) && !scheduler.runsEnded().isDone()) {
+            waits.await(scheduler.runsEnded(), () -> holds(epoch));
         }
     }
 
-    /** Gives the work of an interrupted run its last time. If it still runs then, the lease expires. */
-    void finishLeave(long sinceNanos) {
-        awaitLateLeave(sinceNanos);
-        if (lateLeave.filter(Thread::isAlive).isPresent()) {
-            term.ifPresent(ApplicationTerm::abandon);
+    /** Begins to leave the pool. The test kit runs its simulation on the calling thread, so there this method waits. */
+    CompletableFuture<Void> leave() {
+        Membership membership = joined.orElseThrow();
+        leftBy = Optional.of(Thread.currentThread());
+        CompletableFuture<Void> left = ((PlatformLeave) membership).leaveWithPlatform();
+        waits.signal();
+        if (isSimulated()) {
+            membership.close();
+            return CompletableFuture.completedFuture(null);
         }
+        // The client logs the end of the lease, but Java's own logging is off while the process ends.
+        return left.thenRun(() -> LOG.info("left the pool " + name));
     }
 
-    /** Waits until the pool is left, after {@link #finishLeave}. The client limits that. */
-    void awaitLeft() {
-        lateLeave.ifPresent(thread -> ApplicationTerm.awaitWhile(thread, () -> true, time));
+    boolean isLeftBy(Thread thread) {
+        return leftBy.equals(Optional.of(thread));
     }
 
-    private void awaitLateLeave(long sinceNanos) {
-        lateLeave.ifPresent(thread ->
-                ApplicationTerm.awaitWhile(thread, () -> time.since(sinceNanos).compareTo(CLEANUP_LIMIT) < 0, time));
+    /** Whether the lease of this epoch is held, even if its work has to stop. */
+    boolean holds(Epoch epoch) {
+        return joined.map(Membership::fencingToken).equals(Optional.of(OptionalLong.of(epoch.number())));
     }
 
-    private void close() {
-        joined.ifPresent(pool -> {
-            pool.close().run();
-            // The client logs the end of the lease, but Java's own logging is off while the process ends.
-            LOG.info("left the pool " + name);
-        });
-        joined = Optional.empty();
+    boolean mayWork(Epoch epoch) {
+        return leftBy.isEmpty()
+                && joined.filter(membership -> membership.stopReason(epoch).isEmpty())
+                        .isPresent();
+    }
+
+    /** Whether the latest term has this epoch. */
+    boolean hasEpoch(Epoch epoch) {
+        return holds(epoch) || term.map(ApplicationTerm::epoch).equals(Optional.of(epoch));
+    }
+
+    /** Whether the checkpoints were from a backup when the term began. The first record of a job clears their own flag. */
+    boolean wasRestored() {
+        return wasRestored;
+    }
+
+    void applicationWroteCheckpoints() {
+        wasRestored = false;
+    }
+
+    /** Whether the client is that of the test kit. */
+    boolean isSimulated() {
+        return joined.filter(membership -> membership instanceof MaybeSimulated client && client.isSimulated())
+                .isPresent();
     }
 
     String name() {
         return name;
     }
 
-    PrimaryRuns runs() {
-        return runs;
+    FailingParts failingParts() {
+        return failingParts;
     }
 
-    PoolRecords jobs() {
-        return jobs;
-    }
-
-    FailingJobs failingJobs() {
-        return failingJobs;
-    }
-
+    /** Returns the latest membership, also after the application has left the pool. */
     Optional<Membership> joined() {
-        return joined.map(Joined::membership);
+        return joined;
     }
 
-    /** Whether the latest term has this epoch. */
-    boolean hasEpoch(Epoch epoch) {
-        return holds(epoch)
-                || term.filter(latest -> latest.epoch().equals(epoch)).isPresent();
-    }
-
-    /** Whether this instance is primary, and its start has yet to reach the stage. */
-    boolean isBefore(ApplicationTerm.Stage stage) {
-        return term.filter(latest -> latest.hasReached(stage)).isEmpty() && isPrimary();
-    }
-
-    /** Whether {@code coordinator.enabled} is false. */
-    boolean isLocal() {
-        return cluster.isEmpty();
-    }
-
-    /** Whether the client is that of the test kit. */
-    boolean isSimulated() {
-        return joined().filter(membership -> membership instanceof MaybeSimulated client && client.isSimulated())
-                .isPresent();
-    }
-
-    /**
-     * Whether this instance is primary, and will soon begin runs. The limit is one for all calls, because a bean may wait
-     * for a task that is queued behind them.
-     */
-    boolean isStartingBeans() {
-        return !runs.isClosed()
-                && isBefore(ApplicationTerm.Stage.ADMITTED)
-                && term.filter(latest -> latest.age().compareTo(StartQueue.LIMIT) >= 0)
-                        .isEmpty();
-    }
-
-    private boolean isPrimary() {
-        return joined().filter(membership -> membership.status().role() == MemberRole.PRIMARY)
-                .isPresent();
-    }
-
-    private boolean holds(Epoch epoch) {
-        return joined().map(Membership::fencingToken)
-                .filter(token -> token.isPresent() && token.getAsLong() == epoch.number())
-                .isPresent();
+    private Optional<JobScheduler> scheduler() {
+        return joined.map(JobScheduler::of);
     }
 }

@@ -14,7 +14,6 @@ import dev.coordinator.time.Time;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -23,9 +22,6 @@ import org.springframework.core.env.Environment;
 
 /** Applies the settings of an application to the client, with defaults from Spring Boot. */
 final class ClientSettings {
-
-    /** Time to confirm the release, in addition to the time that methods may need to end. */
-    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
     /** An id has at most 128 characters, with the port and the random part. */
     private static final int MAX_HOST_IN_ID = 128 - ":65535--xxxxxx".length();
@@ -51,9 +47,6 @@ final class ClientSettings {
                 .map(value -> check("coordinator.connection-file", () -> ConnectionFile.of(value)));
         CoordinatorBuilder builder = builder(properties, file);
         check("coordinator.attempt-timeout", () -> builder.attemptTimeout(properties.attemptTimeout()));
-        check(
-                "coordinator.stop-timeout",
-                () -> builder.closeTimeout(properties.stopTimeout().plus(RELEASE_TIMEOUT)));
         check("coordinator.tls", () -> tls(properties.tls(), file).map(builder::tls));
         if (!properties.tokenFile().isEmpty()) {
             ClientToken token =

@@ -6,10 +6,12 @@ import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -38,18 +40,20 @@ public class CoordinatorActuatorAutoConfiguration {
 
         @Bean
         @ConditionalOnEnabledHealthIndicator("coordinator")
-        HealthIndicator coordinatorHealthIndicator(ApplicationMembership application, Environment environment) {
+        HealthIndicator coordinatorHealthIndicator(JobPools pools, Environment environment) {
             Status beforeContact =
                     environment.getProperty("management.health.coordinator.require-contact", Boolean.class, false)
                             ? Status.OUT_OF_SERVICE
                             : Status.UNKNOWN;
-            return () -> Health.status(application
-                            .joined()
-                            .filter(membership -> membership.status().role() != MemberRole.UNKNOWN)
-                            .map(MembershipHealth::statusOf)
-                            .orElse(beforeContact))
-                    .withDetails(details(application))
-                    .build();
+            return () -> {
+                Status status = pools.application()
+                        .joined()
+                        .map(membership -> statusOf(membership.status(), beforeContact))
+                        .orElse(pools.isRunning() ? Status.UP : beforeContact); // It has no work in that pool.
+                return Health.status(status)
+                        .withDetails(details(pools.application()))
+                        .build();
+            };
         }
 
         @Bean
@@ -57,11 +61,11 @@ public class CoordinatorActuatorAutoConfiguration {
         HealthWatch coordinatorHealthWatch(
                 ObjectProvider<HealthEndpoint> endpoint, JobPools pools, BeanFactory factory) {
             HealthWatch watch = new HealthWatch(
-                    () -> pools.isRunning() && !pools.application().isLocal()
+                    () -> pools.isRunning() && !pools.isLocal()
                             ? Optional.ofNullable(endpoint.getIfAvailable()).flatMap(HealthWatch::problemOf)
                             : Optional.empty(),
                     Thread::startVirtualThread,
-                    problem -> pools.all().forEach(pool -> pool.failingJobs().setHealthProblem(problem)),
+                    problem -> pools.all().forEach(pool -> pool.failingParts().setHealthProblem(problem)),
                     CoordinatorAutoConfiguration.timeOf(factory));
             watch.start();
             return watch;
@@ -71,8 +75,10 @@ public class CoordinatorActuatorAutoConfiguration {
          * A standby is healthy. An instance that can't reach the cluster isn't down either, or a failure of the cluster
          * would take the application out of service.
          */
-        private static Status statusOf(Membership membership) {
-            MemberStatus status = membership.status();
+        private static Status statusOf(MemberStatus status, Status beforeContact) {
+            if (status.role() == MemberRole.UNKNOWN) {
+                return beforeContact;
+            }
             if (status.role() == MemberRole.SUPERSEDED) {
                 return Status.DOWN; // Another process has replaced this one, which needs a restart.
             }
@@ -101,8 +107,8 @@ public class CoordinatorActuatorAutoConfiguration {
 
         @Bean
         @ConditionalOnEnabledInfoContributor("coordinator")
-        InfoContributor coordinatorInfoContributor(ApplicationMembership application) {
-            return info -> info.withDetail("coordinator", details(application));
+        InfoContributor coordinatorInfoContributor(JobPools pools) {
+            return info -> info.withDetail("coordinator", details(pools.application()));
         }
     }
 
@@ -111,52 +117,38 @@ public class CoordinatorActuatorAutoConfiguration {
     static class Metrics {
 
         @Bean
-        MeterBinder coordinatorMeterBinder(ApplicationMembership application) {
-            return registry -> {
-                gauge(
-                                "coordinator.client.primary",
-                                "1 on the primary, else 0",
-                                application,
-                                membership -> membership.isPrimary() ? 1 : 0)
-                        .register(registry);
-                gauge(
-                                "coordinator.client.epoch",
-                                "Epoch of this primary, else 0",
-                                application,
-                                membership -> membership.fencingToken().orElse(0))
-                        .register(registry);
-                gauge(
-                                "coordinator.client.lease",
-                                "Remaining time of the lease",
-                                application,
-                                membership -> membership
-                                        .lease()
-                                        .map(Lease::remaining)
-                                        .map(time -> time.toMillis() / 1000.0)
-                                        .orElse(0.0))
-                        .baseUnit("seconds")
-                        .register(registry);
-                gauge(
-                                "coordinator.client.failing",
-                                "1 while check-ins fail, else 0",
-                                application,
-                                membership -> membership.status().failure().isPresent() ? 1 : 0)
-                        .register(registry);
-            };
+        MeterBinder coordinatorMeterBinder(JobPools pools) {
+            return registry -> Stream.of(
+                            gauge(pools, "primary", own -> own.isPrimary() ? 1 : 0)
+                                    .description("1 on the primary, else 0"),
+                            gauge(pools, "epoch", own -> own.fencingToken().orElse(0))
+                                    .description("Epoch of this primary, else 0"),
+                            gauge(pools, "lease", Metrics::secondsOfLease)
+                                    .description("Remaining time of the lease")
+                                    .baseUnit("seconds"),
+                            gauge(
+                                            pools,
+                                            "failing",
+                                            own -> own.status().failure().isPresent() ? 1 : 0)
+                                    .description("1 while check-ins fail, else 0"))
+                    .forEach(gauge -> gauge.register(registry));
+        }
+
+        private static double secondsOfLease(Membership membership) {
+            return membership
+                            .lease()
+                            .map(Lease::remaining)
+                            .orElse(Duration.ZERO)
+                            .toMillis()
+                    / 1000.0;
         }
 
         private static Gauge.Builder<ApplicationMembership> gauge(
-                String name,
-                String description,
-                ApplicationMembership application,
-                ToDoubleFunction<Membership> value) {
+                JobPools pools, String name, ToDoubleFunction<Membership> value) {
             return Gauge.builder(
-                            name,
-                            application,
-                            source -> source.joined()
-                                    .map(membership -> value.applyAsDouble(membership))
-                                    .orElse(0.0))
-                    .description(description);
+                    "coordinator.client." + name,
+                    pools.application(),
+                    pool -> pool.joined().map(value::applyAsDouble).orElse(0.0));
         }
     }
 

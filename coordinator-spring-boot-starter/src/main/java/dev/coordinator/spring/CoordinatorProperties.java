@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -19,7 +18,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param address Where other programs reach this instance. Default: host and port of the web server.
  * @param priority Instances with a higher priority are preferred as primary, -1000000 to 1000000.
  * @param labels Labels that other programs see, at most 16.
- * @param stopTimeout How long a method may continue at a shutdown or a release. Then its thread is interrupted.
  * @param attemptTimeout How long to wait for a response before trying another node, 100 ms to 1 h.
  * @param tokenFile File with the token that authenticates this client.
  * @param tls Encryption of the connection.
@@ -43,7 +41,6 @@ public record CoordinatorProperties(
         @DefaultValue("") String address,
         @DefaultValue("0") int priority,
         @DefaultValue Map<String, String> labels,
-        @DefaultValue("10s") Duration stopTimeout,
         @DefaultValue("5s") Duration attemptTimeout,
         @DefaultValue("") String tokenFile,
         @DefaultValue Tls tls,
@@ -52,72 +49,6 @@ public record CoordinatorProperties(
         @DefaultValue("false") boolean endsWithProcess,
         @DefaultValue("") String stateDir,
         @DefaultValue("") String connectionFile) {
-
-    @ConstructorBinding
-    public CoordinatorProperties {}
-
-    /** Creates settings without {@code endsWithProcess}, a state directory or a connection file. */
-    public CoordinatorProperties(
-            boolean enabled,
-            List<String> endpoints,
-            String pool,
-            String instanceId,
-            String address,
-            int priority,
-            Map<String, String> labels,
-            Duration stopTimeout,
-            Duration attemptTimeout,
-            String tokenFile,
-            Tls tls,
-            Duration leaseTtl,
-            boolean spread) {
-        this(
-                enabled,
-                endpoints,
-                pool,
-                instanceId,
-                address,
-                priority,
-                labels,
-                stopTimeout,
-                attemptTimeout,
-                tokenFile,
-                tls,
-                leaseTtl,
-                spread,
-                false,
-                "",
-                "");
-    }
-
-    /** Creates settings that ask for no TTL and don't use {@code spread}. */
-    public CoordinatorProperties(
-            boolean enabled,
-            List<String> endpoints,
-            String pool,
-            String instanceId,
-            String address,
-            int priority,
-            Map<String, String> labels,
-            Duration stopTimeout,
-            Duration attemptTimeout,
-            String tokenFile,
-            Tls tls) {
-        this(
-                enabled,
-                endpoints,
-                pool,
-                instanceId,
-                address,
-                priority,
-                labels,
-                stopTimeout,
-                attemptTimeout,
-                tokenFile,
-                tls,
-                Duration.ZERO,
-                false);
-    }
 
     /**
      * Files in PEM format, read again for each new connection.

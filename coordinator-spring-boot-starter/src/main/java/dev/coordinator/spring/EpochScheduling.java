@@ -1,14 +1,11 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.Epoch;
-import dev.coordinator.job.internal.JobDefinition;
-import dev.coordinator.spring.MethodSettings.Recording;
-import dev.coordinator.time.Time;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,11 +29,10 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Lets {@code @Scheduled} methods with {@link PrimaryOnly} have their epoch as parameter, which Spring rejects, and
- * make up for skipped runs.
+ * be recorded jobs.
  *
  * <p>It replaces Spring's processor of {@code @Scheduled}, unless another library has replaced that already.
  */
@@ -56,15 +52,10 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
     }
 
-    /** Spring's processor, which schedules each {@link PrimaryOnly} method as a {@link ScheduledJob} or a {@link RecordedJob}. */
+    /** Spring's processor, which schedules each {@link PrimaryOnly} method as a {@link GuardedTask}. */
     static final class Processor extends ScheduledAnnotationBeanPostProcessor {
 
         private final JobRegistrar registrar;
-        /** Spring doesn't pass the annotation on to {@link #createRunnable}, and a method can have several. */
-        @SuppressWarnings("ThreadLocalUsage")
-        private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
-
-        private final Map<String, JobTask> recordedJobs = new ConcurrentHashMap<>();
         /** By the bare bean. Spring may destroy either, and its version decides by which one it knows the tasks. */
         private final Map<Object, Object> wrappers = Collections.synchronizedMap(new IdentityHashMap<>());
 
@@ -73,8 +64,6 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
 
         private Optional<BeanFactory> factory = Optional.empty();
         private StringValueResolver resolver = text -> text;
-
-        private record JobTask(RecordedJob job, ScheduledTask task) {}
 
         Processor() {
             this(new JobRegistrar());
@@ -125,122 +114,44 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
 
         private void endTasks(@Nullable Object wrapper, String name) {
             if (wrapper != null) {
+                Set<ScheduledTask> ended = new HashSet<>(getScheduledTasks());
                 super.postProcessBeforeDestruction(wrapper, name);
                 super.postProcessBeforeDestruction(PrimaryOnlyPostProcessor.target(wrapper), name);
+                ended.removeAll(getScheduledTasks());
+                registrar.removeJobs(ended);
             }
         }
 
         @Override
         protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
             wrappers.put(PrimaryOnlyPostProcessor.target(bean), bean);
-            Optional<MethodSettings> recorded = settingsOf(method, bean)
-                    .filter(settings -> settings.recording() == Recording.NAMED
-                            || !scheduled.cron().isEmpty());
-            if (recorded.isPresent()) {
-                processRecorded(scheduled, method, bean, recorded.get());
+            if (!AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class)
+                    || !MethodSettings.hasParametersOfJob(method)) {
+                JobRegistrar.offer(Optional.empty(), () -> super.processScheduled(scheduled, method, bean));
                 return;
             }
-            isPeriodic.set(scheduled.fixedDelay() >= 0
-                    || scheduled.fixedRate() >= 0
-                    || !scheduled.fixedDelayString().isEmpty()
-                    || !scheduled.fixedRateString().isEmpty());
-            try {
-                super.processScheduled(scheduled, method, bean);
-            } finally {
-                isPeriodic.remove();
-            }
-        }
-
-        private void processRecorded(Scheduled scheduled, Method method, Object bean, MethodSettings settings) {
-            Time time = CoordinatorAutoConfiguration.timeOf(factory.orElseThrow());
+            BeanFactory beans = factory.orElseThrow();
+            MethodSettings settings = MethodSettings.of(
+                    method, AopProxyUtils.ultimateTargetClass(bean), beans.getBean(Environment.class));
+            Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+            ReflectionUtils.makeAccessible(invocable);
             String zone = resolver.resolveStringValue(scheduled.zone());
-            JobRegistrar.Diversion diversion = new JobRegistrar.Diversion(
-                    settings.recording() == Recording.NAMED,
-                    zone == null || zone.isEmpty()
-                            ? ZoneId.systemDefault()
-                            : StringUtils.parseTimeZoneString(zone).toZoneId(),
-                    (schedule, text) -> {
-                        JobDefinition job = new JobDefinition(
-                                freeName(settings), schedule, settings.catchUp(), settings.repeatsInterrupted(), text);
-                        ScheduledJob call = scheduledJob(bean, method, scheduled.scheduler(), settings);
-                        return schedule(new RecordedJob(call, settings, job, time));
-                    },
-                    time);
-            registrar.divert(diversion, () -> super.processScheduled(scheduled, method, bean));
-        }
-
-        /** A method can have several schedules, and a class several beans. */
-        private String freeName(MethodSettings settings) {
-            Set<ScheduledTask> live = getScheduledTasks();
-            String name = settings.jobName();
-            for (int number = 2; ; number++) {
-                JobTask other = recordedJobs.get(name);
-                if (other == null || !live.contains(other.task())) {
-                    return name;
-                }
-                if (settings.recording() == Recording.NAMED) {
-                    throw new IllegalArgumentException("the job '" + name + "' exists already: " + other.task());
-                }
-                name = settings.jobName() + "-" + number;
-            }
-        }
-
-        private @Nullable ScheduledTask schedule(RecordedJob job) {
-            ScheduledTask task = registrar.scheduleTriggerTask(job.task());
-            if (task != null) {
-                recordedJobs.put(job.definition().name(), new JobTask(job, task));
-            }
-            return task;
-        }
-
-        /** Returns the jobs whose tasks have not ended with their beans. */
-        List<RecordedJob> liveJobs() {
-            Set<ScheduledTask> live = getScheduledTasks();
-            return recordedJobs.values().stream()
-                    .filter(each -> live.contains(each.task()))
-                    .map(JobTask::job)
-                    .toList();
-        }
-
-        /** Empty for a method without a guard, and for one whose parameters Spring must reject. */
-        private Optional<MethodSettings> settingsOf(Method method, Object bean) {
-            if (!AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class)) {
-                return Optional.empty();
-            }
-            Environment environment = factory.orElseThrow().getBean(Environment.class);
-            List<Class<?>> parameters = List.of(method.getParameterTypes());
-            MethodSettings settings = MethodSettings.of(method, AopProxyUtils.ultimateTargetClass(bean), environment);
-            boolean isRecorded = settings.hasCron() || settings.recording() == Recording.NAMED;
-            boolean hasValidParameters = isRecorded
-                    ? MethodSettings.hasParametersOfJob(method)
-                    : (parameters.isEmpty() || parameters.equals(List.of(Epoch.class)));
-            return hasValidParameters ? Optional.of(settings) : Optional.empty();
+            ZoneId zoneId = zone == null || zone.isEmpty()
+                    ? ZoneId.systemDefault()
+                    : StringUtils.parseTimeZoneString(zone).toZoneId();
+            GuardedTask task = new GuardedTask(bean, invocable, scheduled, settings, registrar, beans);
+            ZonedDateTime now =
+                    CoordinatorAutoConfiguration.timeOf(beans).instant().atZone(zoneId);
+            JobRegistrar.offer(
+                    Optional.of(new JobRegistrar.Offer(task, now)),
+                    () -> super.processScheduled(scheduled, method, bean));
         }
 
         @Override
         protected Runnable createRunnable(Object bean, Method method, @Nullable String qualifier) {
-            return settingsOf(method, bean)
-                    .<Runnable>map(settings -> scheduledJob(bean, method, qualifier, settings))
+            return JobRegistrar.offered()
+                    .<Runnable>map(JobRegistrar.Offer::task)
                     .orElseGet(() -> super.createRunnable(bean, method, qualifier));
-        }
-
-        private ScheduledJob scheduledJob(
-                Object bean, Method method, @Nullable String qualifier, MethodSettings settings) {
-            BeanFactory beans = factory.orElseThrow();
-            Object wrapper = beans.getBean(PrimaryOnlyPostProcessor.class)
-                    .earlyWrapperOf(bean)
-                    .orElse(bean);
-            Method invocable = AopUtils.selectInvocableMethod(method, wrapper.getClass());
-            ReflectionUtils.makeAccessible(invocable);
-            return new ScheduledJob(
-                    wrapper,
-                    invocable,
-                    qualifier,
-                    registrar,
-                    SingletonSupplier.of(() -> beans.getBean(JobPools.class))::obtain,
-                    settings,
-                    isPeriodic.get(),
-                    CoordinatorAutoConfiguration.timeOf(beans));
         }
     }
 }

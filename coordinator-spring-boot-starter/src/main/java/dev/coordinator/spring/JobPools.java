@@ -1,122 +1,155 @@
 package dev.coordinator.spring;
 
+import static dev.coordinator.spring.ApplicationStart.STEP_LIMIT;
+
+import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Member;
+import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.client.internal.PlatformLeave;
+import dev.coordinator.spring.ApplicationStart.StartStep;
+import dev.coordinator.spring.ApplicationTerm.Stage;
+import dev.coordinator.spring.ApplicationTerm.TermParts;
 import dev.coordinator.time.Time;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.ResolvableType;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Pools of the application: its own, and those that methods name. It joins them when the application has started, and
- * leaves them before anything else stops.
+ * Pools in which the application has work. It joins them when the application has started, and begins to leave them before
+ * anything else stops. Thread-safe.
  */
 final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListener<ContextClosedEvent> {
 
-    /** The bean that calls {@link #finishShutdown} when Spring destroys it. */
-    static final String END_OF_SHUTDOWN = "coordinatorEndOfShutdown";
+    /** How long a run may take to end, after Spring has shut its executors down. */
+    static final Duration CLEANUP_LIMIT = Duration.ofSeconds(5);
 
-    private final ApplicationMembership application;
-    private final Function<String, ApplicationMembership> newPool;
-    private final Supplier<Set<String>> namedPools;
-    private final Supplier<Member> member;
+    private static final Duration DEFAULT_PHASE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Log LOG = LogFactory.getLog(JobPools.class);
+
     private final ConfigurableApplicationContext context;
+    private final Coordinator client;
+    private final boolean isLocal;
+    private final Supplier<Member> member;
+    private final ApplicationStart start;
+    private final Waits waits;
     private final Time time;
-    private final Map<String, ApplicationMembership> others = new ConcurrentHashMap<>();
+    private final ApplicationMembership application;
+    private final Map<String, ApplicationMembership> pools = new ConcurrentHashMap<>();
 
-    private volatile ApplicationStart start;
-    private volatile boolean running;
+    private volatile boolean isRunning;
+    private volatile boolean isLeaving;
     private boolean hasRun;
     private Optional<String> unelectable = Optional.empty();
-    private volatile Optional<Thread> keepAlive = Optional.empty();
+    private volatile CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
-    /** The suppliers are called when the application has started: only then the port of its web server is known. */
     JobPools(
-            ApplicationMembership application,
-            Function<String, ApplicationMembership> newPool,
-            Supplier<Set<String>> namedPools,
-            Supplier<Member> member,
+            CoordinatorProperties properties,
             ConfigurableApplicationContext context,
             ApplicationStart start,
-            Time time) {
-        this.application = application;
-        this.newPool = newPool;
-        this.namedPools = namedPools;
-        this.member = member;
+            Waits waits) {
         this.context = context;
         this.start = start;
-        this.time = time;
+        this.waits = waits;
+        time = CoordinatorAutoConfiguration.timeOf(context);
+        isLocal = !properties.enabled();
+        client = isLocal ? ClientTime.standaloneBuilder(time).connect() : context.getBean(Coordinator.class);
+        // The port of the web server is known only when that has started.
+        member = SingletonSupplier.of(() -> ClientSettings.member(properties, context.getEnvironment()))::obtain;
+        TermParts parts = new TermParts(
+                this::awaitListenersOfTheRefresh,
+                () -> context.getBeanProvider(PrimaryLifecycle.class)
+                        .orderedStream()
+                        .toList(),
+                context.getBean(LeaseListeners.class)::publish);
+        application = new ApplicationMembership(
+                ClientSettings.pool(properties, context.getEnvironment()), isLocal, parts, waits, time);
     }
 
+    /** Returns the application's own pool, which it joins only if it has work there. */
     ApplicationMembership application() {
         return application;
     }
 
-    ApplicationStart latestStart() {
-        return start;
-    }
-
-    /** Returns the pool of the application first. */
     List<ApplicationMembership> all() {
-        return Stream.concat(Stream.of(application), others.values().stream()).toList();
+        return List.copyOf(pools.values());
     }
 
-    /** @param pool empty for that of the application */
-    ApplicationMembership get(Optional<String> pool) {
-        String name = pool.orElse(application.name());
-        return name.equals(application.name())
-                ? application
-                : Objects.requireNonNullElseGet(others.get(name), () -> add(name));
-    }
-
-    /** Joins at once if the application runs: the type of a lazy bean may be unknown at the start. */
-    private synchronized ApplicationMembership add(String name) {
-        ApplicationMembership pool = others.computeIfAbsent(name, newPool);
-        if (running && pool.joined().isEmpty()) {
-            pool.join(member.get(), start);
-            declare(pool);
+    /**
+     * Returns a pool for work, and joins it if that is its first: the start may not show a lazy bean.
+     *
+     * @param named empty for the pool of the application
+     */
+    ApplicationMembership get(Optional<String> named) {
+        String name = named.orElse(application.name());
+        ApplicationMembership pool = pools.get(name);
+        if (pool == null) {
+            pool = add(name);
+            awaitRole(pool);
         }
         return pool;
     }
 
-    /** Whether the primary has yet to reach this stage. The methods of all pools follow the beans of the application. */
-    boolean isBefore(ApplicationTerm.Stage stage, ApplicationMembership pool) {
-        return application.isBefore(stage) || pool.isBefore(stage);
+    private synchronized ApplicationMembership add(String name) {
+        return pools.computeIfAbsent(name, _ -> {
+            // The methods of other pools follow the beans of the application.
+            TermParts parts = new TermParts(
+                    () -> start.await(StartStep.BEANS_STARTED, STEP_LIMIT.multipliedBy(2)), List::of, _ -> {});
+            ApplicationMembership pool = name.equals(application.name())
+                    ? application
+                    : new ApplicationMembership(name, isLocal, parts, waits, time);
+            if (isRunning && !isLeaving) {
+                join(pool);
+            }
+            return pool;
+        });
+    }
+
+    private void join(ApplicationMembership pool) {
+        pool.join(client, member.get());
+        unelectable.ifPresent(pool.joined().orElseThrow()::unelectable);
     }
 
     /** @param reason why the instance must not be primary of any pool; empty if it may be */
     synchronized void declareUnelectable(Optional<String> reason) {
         unelectable = reason;
-        all().forEach(this::declare);
+        all().forEach(pool -> pool.joined()
+                .ifPresent(membership -> reason.ifPresentOrElse(membership::unelectable, membership::electable)));
     }
 
-    /** Without a cluster, no other instance could take over. */
-    private void declare(ApplicationMembership pool) {
-        if (!pool.isLocal()) {
-            pool.joined()
-                    .ifPresent(
-                            membership -> unelectable.ifPresentOrElse(membership::unelectable, membership::electable));
-        }
+    /** Whether {@code coordinator.enabled} is false. */
+    boolean isLocal() {
+        return isLocal;
     }
 
-    /** The last phase to start and the first one to stop: the lease is handed over while the web server still works. */
+    boolean hasBeans() {
+        return context.getBeanNamesForType(PrimaryLifecycle.class).length > 0;
+    }
+
+    private boolean hasBeansOrListeners() {
+        return hasBeans() || context.getBean(LeaseListeners.class).exist();
+    }
+
+    /** The last phase to start and the first one to stop, unless the shutdown has only runs to wait for. */
     @Override
     public int getPhase() {
-        return Integer.MAX_VALUE;
+        return isRunning && isLeaving ? ExecutorConfigurationSupport.DEFAULT_PHASE : Integer.MAX_VALUE;
     }
 
     @Override
@@ -124,32 +157,75 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
         boolean isRestart = hasRun;
         hasRun = true;
         if (isRestart) {
-            finishShutdown();
-            start = new ApplicationStart(Thread.currentThread(), time);
+            finishLeave();
+            start.beginAgain();
         }
         StopOrder.declare(context.getBeanFactory(), getPhase());
         joinAll();
-        if (hasBeans()) {
-            keepProcessAlive();
-        }
-        start.awaitRole(all());
+        all().forEach(this::awaitRole);
+        start.reach(StartStep.JOINED);
         if (isRestart) {
-            start.awaitBeans(all()); // A restart has no refresh.
+            awaitBeans(); // A restart has no refresh.
         } else {
-            afterListenersOfTheRefresh(() -> start.awaitBeans(all()));
+            afterListenersOfTheRefresh(this::awaitBeans);
         }
-    }
-
-    boolean hasBeans() {
-        return context.getBeanNamesForType(PrimaryLifecycle.class).length > 0;
     }
 
     private synchronized void joinAll() {
-        namedPools.get().forEach(pool -> get(Optional.of(pool)));
+        var _ = member.get(); // A wrong setting fails each start, also one without work.
+        if (isLocal) {
+            LOG.warn(
+                    "coordinator.enabled=false: this instance always acts as primary. Use this for local development only");
+        }
+        if (isLocal
+                || hasBeansOrListeners()
+                || context.getBeanFactory().getDependentBeans(MembershipBean.NAME).length > 0) {
+            add(application.name());
+        }
+        context.getBean(PrimaryOnlyPostProcessor.class)
+                .poolsWithWork()
+                .forEach(pool -> add(pool.orElse(application.name())));
+        if (!pools.containsKey(application.name())) {
+            LOG.info("doesn't join the pool " + application.name() + ", because this instance has no work there");
+        }
         unelectable = Optional.empty();
-        application.join(member.get(), start);
-        running = true;
-        others.keySet().forEach(this::add);
+        all().forEach(this::join);
+        isLeaving = false;
+        isRunning = true;
+        left = new CompletableFuture<>();
+        // A standby may have no other thread that isn't a daemon: the scheduler gets a job only when that runs.
+        if (hasBeans() || all().stream().anyMatch(ApplicationMembership::hasJobs)) {
+            Thread.ofPlatform().name("coordinator-keep-alive").daemon(false).start(left::join);
+        }
+    }
+
+    /** In the test kit, a wait would move the time. */
+    private void awaitRole(ApplicationMembership pool) {
+        if (isRunning
+                && !isLeaving
+                && !pool.isSimulated()
+                && !pool.joined().orElseThrow().waitForRole()) {
+            LOG.warn("the application starts as a standby of the pool " + pool.name() + ": no node has accepted"
+                    + " its check-in yet. To run without a cluster, as in tests, set coordinator.enabled=false");
+        }
+    }
+
+    private void awaitListenersOfTheRefresh() {
+        if (!start.await(StartStep.REFRESHED, STEP_LIMIT)) {
+            LOG.warn("the primary starts its work, although a listener of ContextRefreshedEvent has not returned in "
+                    + STEP_LIMIT.toSeconds() + " s");
+        }
+    }
+
+    /** Lets the beans of the primary start, and delays the runners until they have. Without a cluster, that has no limit. */
+    private void awaitBeans() {
+        start.reach(StartStep.REFRESHED);
+        Duration limit = isLocal ? ChronoUnit.FOREVER.getDuration() : STEP_LIMIT;
+        if (!waits.awaitWhile(limit, () -> application.isBefore(Stage.PREPARED))) {
+            LOG.warn("the application starts, although the start of a PrimaryLifecycle bean or a listener of"
+                    + " LeaseGrantedEvent has not returned in " + STEP_LIMIT.toSeconds() + " s");
+        }
+        start.reach(StartStep.BEANS_STARTED);
     }
 
     /** Of the listeners without an order, the one that is added last is called last. Lazy ones must exist before. */
@@ -172,23 +248,13 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
         });
     }
 
-    /** A standby whose work is in a {@link PrimaryLifecycle} may have no other thread that isn't a daemon. */
-    private void keepProcessAlive() {
-        Thread thread = Thread.ofPlatform()
-                .name("coordinator-keep-alive")
-                .daemon(false)
-                .start(() -> {
-                    while (!Thread.interrupted()) {
-                        LockSupport.park();
-                    }
-                });
-        keepAlive = Optional.of(thread);
-    }
-
-    /** Lazy beans have been created since the start. Spring stops its components after this event. */
+    /** Spring stops its components after this event. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
-        StopOrder.declare(context.getBeanFactory(), getPhase());
+        StopOrder.declare(context.getBeanFactory(), Integer.MAX_VALUE); // Lazy beans have been created since the start.
+        if (event.getApplicationContext().equals(context) && !hasBeansOrListeners()) {
+            beginLeave();
+        }
     }
 
     @Override
@@ -196,49 +262,68 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
         return false;
     }
 
-    /** Leaves all pools at the same time. The test kit runs its simulation on the calling thread, so there they take turns. */
+    /** Runs alone share the timeout of Spring's scheduler. The leases are held beyond it, until {@link #destroy}. */
     @Override
-    public void stop() {
-        synchronized (this) {
-            running = false;
+    public void stop(Runnable callback) {
+        if (isLeaving) {
+            isRunning = false;
+            var _ = left.thenRun(callback);
+        } else {
+            stop();
+            callback.run();
         }
-        all().forEach(pool -> pool.runs().close());
-        start.end();
-        List<Thread> leaving = new ArrayList<>();
-        for (ApplicationMembership pool : others.values()) {
-            if (pool.isSimulated()) {
-                pool.leave();
-            } else {
-                Thread thread = ApplicationTerm.thread("coordinator-leave", pool::leave);
-                thread.start();
-                leaving.add(thread);
-            }
+        if (context.isClosed() && !left.isDone()) {
+            StopOrder.destroyExecutorsFirst(context.getBeanFactory());
         }
-        application.leave();
-        leaving.forEach(thread -> ApplicationTerm.awaitWhile(thread, () -> true, time));
-        if (all().stream().anyMatch(pool -> pool.joined().isPresent())) {
-            context.getBean(ApplicationExecutors.class).endBefore(END_OF_SHUTDOWN);
-        }
-        keepAlive.ifPresent(Thread::interrupt);
     }
 
-    /** Leaves the pools that still wait for the work of an interrupted run. */
-    void finishShutdown() {
-        long begin = time.nanoTime();
-        all().forEach(pool -> pool.finishLeave(begin));
-        all().forEach(ApplicationMembership::awaitLeft);
+    /** Blocks, because Spring stops the components of the beans as soon as this returns. */
+    @Override
+    public void stop() {
+        beginLeave();
+        isRunning = false;
+        Duration limit = Binder.get(context.getEnvironment())
+                .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+                .orElse(DEFAULT_PHASE_TIMEOUT);
+        waits.awaitWhile(limit, () -> !left.isDone());
+    }
+
+    private void beginLeave() {
+        start.reach(StartStep.BEANS_STARTED);
+        synchronized (this) {
+            if (!isRunning || isLeaving) {
+                return;
+            }
+            isLeaving = true;
+        }
+        CompletableFuture<Void> ending = left;
+        var _ = CompletableFuture.allOf(
+                        all().stream().map(ApplicationMembership::leave).toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> ending.complete(null))
+                .thenRun(waits::signal);
     }
 
     /** Spring may destroy the beans of a failed start without stopping them. */
     @Override
     public void destroy() {
-        all().forEach(pool -> pool.runs().close());
-        start.end();
-        keepAlive.ifPresent(Thread::interrupt);
+        beginLeave();
+        finishLeave();
+        if (isLocal) {
+            client.close();
+        }
+    }
+
+    /** Gives the work its last time. If it still runs then, its lease expires. */
+    private void finishLeave() {
+        if (!waits.awaitWhile(CLEANUP_LIMIT, () -> !left.isDone())) {
+            all().forEach(pool -> pool.joined().ifPresent(membership -> ((PlatformLeave) membership).abandon()));
+            waits.awaitWhile(CLEANUP_LIMIT, () -> !left.isDone());
+            left.complete(null);
+        }
     }
 
     @Override
     public boolean isRunning() {
-        return running;
+        return isRunning;
     }
 }

@@ -1,97 +1,142 @@
 package dev.coordinator.spring;
 
+import dev.coordinator.client.Registration;
+import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobSchedule;
-import dev.coordinator.time.Time;
+import dev.coordinator.spring.MethodSettings.Recording;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiFunction;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.FixedRateTask;
+import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.CronExpression;
 
 /**
- * Spring's registrar, which passes the schedule of a {@link RecordedJob} on instead of using it. So Spring resolves and
- * checks the attributes of {@code @Scheduled}, as for any other method.
+ * Spring's registrar, which passes the schedule of a recorded job to the client instead of the scheduler. So Spring resolves
+ * and checks the attributes of {@code @Scheduled}, and lists the task, as for any other method.
  */
 final class JobRegistrar extends ScheduledTaskRegistrar {
 
-    @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
+    /** A method without a job name that runs more often is a poller. */
+    private static final Duration SHORTEST_UNNAMED = Duration.ofMinutes(1);
 
-    /**
-     * @param isNamed whether the job has a given name
-     * @param target receives the schedule, and its cron expression if it has one
-     */
-    record Diversion(
-            boolean isNamed, ZoneId zone, BiFunction<JobSchedule, String, @Nullable ScheduledTask> target, Time time) {}
+    private static final int MAX_DAYS = 366;
+    private static final ScopedValue<Optional<Offer>> OFFER = ScopedValue.newInstance();
 
-    /** Diverts what the action schedules on this thread. */
-    void divert(Diversion to, Runnable action) {
-        diversion.set(to);
-        try {
-            action.run();
-        } finally {
-            diversion.remove();
-        }
+    /** @param now in the time zone of the schedule */
+    record Offer(GuardedTask task, ZonedDateTime now) {}
+
+    private record RecordedJob(ScheduledTask listed, Registration registration) {}
+
+    private final Map<String, RecordedJob> jobs = new HashMap<>();
+
+    /** What the action schedules on this thread belongs to the offer. An unguarded method has none. */
+    static void offer(Optional<Offer> offer, Runnable action) {
+        ScopedValue.where(OFFER, offer).run(action);
     }
 
-    /** Spring calls this when the scheduler is known, before it passes the tasks on. */
-    @Override
-    public void afterPropertiesSet() {
-        TaskScheduler scheduler = getScheduler();
-        if (scheduler != null) {
-            setTaskScheduler(new TickScheduler(scheduler));
-        }
-        super.afterPropertiesSet();
-    }
-
-    /** Returns the application's scheduler as it is. Other instances may lack a task that the caller passes to it. */
-    @Override
-    public @Nullable TaskScheduler getScheduler() {
-        TaskScheduler scheduler = super.getScheduler();
-        return scheduler instanceof TickScheduler ticks ? ticks.target() : scheduler;
+    static Optional<Offer> offered() {
+        return OFFER.orElse(Optional.empty());
     }
 
     @Override
     public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
-        Diversion to = diversion.get();
-        if (to == null) {
+        if (recording() == Recording.NONE) {
             return super.scheduleCronTask(task);
         }
         CronExpression cron = CronExpression.parse(task.getExpression());
-        if (cron.next(LocalDateTime.ofInstant(to.time().instant(), to.zone())) == null) {
-            if (to.isNamed()) {
-                throw new IllegalArgumentException("the job is never due: " + cron);
-            }
+        ZonedDateTime now = offered().orElseThrow().now();
+        if (cron.next(now) == null) {
+            MethodSettings.require(recording() != Recording.NAMED, "the job is never due: " + cron);
             return super.scheduleCronTask(task); // Applications turn a method off in this way.
         }
-        JobSchedule schedule = new JobSchedule.LocalTimes(local -> Objects.requireNonNull(cron.next(local)), to.zone());
-        return to.target().apply(schedule, task.getExpression());
+        JobSchedule schedule =
+                new JobSchedule.LocalTimes(local -> Objects.requireNonNull(cron.next(local)), now.getZone());
+        return record(schedule, task.getExpression(), withoutScheduler().scheduleCronTask(task));
     }
 
     @Override
     public @Nullable ScheduledTask scheduleFixedDelayTask(FixedDelayTask task) {
-        Diversion to = diversion.get();
-        if (to == null) {
-            return super.scheduleFixedDelayTask(task);
+        return isPoller(task)
+                ? super.scheduleFixedDelayTask(task)
+                : record(scheduleOf(task), "", withoutScheduler().scheduleFixedDelayTask(task));
+    }
+
+    @Override
+    public @Nullable ScheduledTask scheduleFixedRateTask(FixedRateTask task) {
+        return isPoller(task)
+                ? super.scheduleFixedRateTask(task)
+                : record(scheduleOf(task), "", withoutScheduler().scheduleFixedRateTask(task));
+    }
+
+    private static Recording recording() {
+        return offered().map(offer -> offer.task().settings().recording()).orElse(Recording.NONE);
+    }
+
+    private static boolean isPoller(IntervalTask task) {
+        return switch (recording()) {
+            case NONE -> true;
+            case UNNAMED -> task.getIntervalDuration().compareTo(SHORTEST_UNNAMED) < 0;
+            case WITH_OPTIONS, NAMED -> false;
+        };
+    }
+
+    private static JobSchedule scheduleOf(IntervalTask task) {
+        Duration interval = task.getIntervalDuration();
+        MethodSettings.require(
+                interval.toDays() <= MAX_DAYS && task.getInitialDelayDuration().toDays() <= MAX_DAYS,
+                "the delays of a job must be at most 366 days. To run once in each term, listen to LeaseGrantedEvent");
+        MethodSettings.require(interval.toSeconds() >= 1, "the delay or rate of a job must be at least 1 s");
+        return new JobSchedule.FixedDelay(
+                Duration.ofSeconds(Math.ceilDiv(interval.toMillis(), 1000)),
+                task.getInitialDelayDuration(),
+                task instanceof FixedRateTask);
+    }
+
+    /** Only a registrar can create a {@link ScheduledTask}. One without a scheduler never runs it. */
+    private static ScheduledTaskRegistrar withoutScheduler() {
+        return new ScheduledTaskRegistrar();
+    }
+
+    private ScheduledTask record(JobSchedule schedule, String text, @Nullable ScheduledTask unscheduled) {
+        ScheduledTask listed = Objects.requireNonNull(unscheduled);
+        GuardedTask task = offered().orElseThrow().task();
+        MethodSettings settings = task.settings();
+        synchronized (jobs) {
+            String name = freeName(settings);
+            JobDefinition job =
+                    new JobDefinition(name, schedule, settings.catchUp(), settings.repeatsInterrupted(), text);
+            jobs.put(name, new RecordedJob(listed, task.record(job, listed.getTask())));
         }
-        Duration delay = task.getIntervalDuration();
-        if (delay.toSeconds() < 1 || delay.toNanosPart() != 0 || delay.toDays() > 366) {
-            throw new IllegalArgumentException(
-                    "the fixedDelay of a job must be whole seconds, from 1 s to 366 days, was " + delay.toMillis()
-                            + " ms");
+        return listed;
+    }
+
+    /** A method can have several schedules, and a class several beans. */
+    private String freeName(MethodSettings settings) {
+        String name = settings.jobName();
+        for (int number = 2; jobs.containsKey(name); number++) {
+            MethodSettings.require(settings.recording() != Recording.NAMED, "the job '" + name + "' exists already");
+            name = settings.jobName() + "-" + number;
         }
-        Duration initialDelay = task.getInitialDelayDuration();
-        if (initialDelay.toDays() > 366) {
-            throw new IllegalArgumentException(
-                    "the initialDelay of a job must be at most 366 days, was " + initialDelay.toDays() + " days");
+        return name;
+    }
+
+    /** Removes the jobs of these tasks, which have ended with their beans. */
+    void removeJobs(Set<ScheduledTask> ended) {
+        synchronized (jobs) {
+            jobs.values().stream()
+                    .filter(job -> ended.contains(job.listed()))
+                    .forEach(job -> job.registration().close());
+            jobs.values().removeIf(job -> ended.contains(job.listed()));
         }
-        return to.target().apply(new JobSchedule.FixedDelay(delay, initialDelay), "");
     }
 }

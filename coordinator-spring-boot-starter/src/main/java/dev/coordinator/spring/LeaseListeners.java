@@ -9,6 +9,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.AbstractApplicationEventMulticaster;
 import org.springframework.context.event.ApplicationEventMulticaster;
@@ -29,14 +30,25 @@ import org.springframework.util.ReflectionUtils;
  */
 final class LeaseListeners implements EventListenerFactory, Ordered, SmartInitializingSingleton {
 
+    private static final List<Class<?>> EVENTS = List.of(LeaseGrantedEvent.class, LeaseLostEvent.class);
+
     private final ApplicationContext context;
+    private volatile boolean exist;
 
     LeaseListeners(ApplicationContext context) {
         this.context = context;
     }
 
+    /** Whether a bean listens to one of the two events. */
+    boolean exist() {
+        return exist;
+    }
+
     /** Bypasses the executor and the error handler of a multicaster. After a failed stop, the other listeners still stop. */
     void publish(Object payload) {
+        if (context instanceof ConfigurableApplicationContext own && !own.isActive()) {
+            return; // The work has outlasted the application.
+        }
         PayloadApplicationEvent<Object> event = new PayloadApplicationEvent<>(context, payload);
         List<Throwable> failures = new ArrayList<>();
         for (ApplicationContext each = context; each != null; each = each.getParent()) {
@@ -77,54 +89,49 @@ final class LeaseListeners implements EventListenerFactory, Ordered, SmartInitia
 
     /** Whether the method is an {@code @EventListener} for one of the two events. */
     static boolean includes(Method method) {
-        return listensTo(LeaseGrantedEvent.class, method) || listensTo(LeaseLostEvent.class, method);
-    }
-
-    private static boolean listensTo(Class<?> event, Method method) {
         EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
         return listener != null
                 && Stream.of(listener.classes(), method.getParameterTypes())
                         .flatMap(Stream::of)
-                        .anyMatch(event::equals);
+                        .anyMatch(EVENTS::contains);
     }
 
     /** Spring asks this for each {@code @EventListener}, also of lazy beans. It only checks the method. */
     @Override
     public boolean supportsMethod(Method method) {
         if (includes(method)) {
-            check(method, method.getDeclaringClass(), listensTo(LeaseLostEvent.class, method));
+            exist = true;
+            check(method, method.getDeclaringClass());
         }
         return false;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        for (Class<?> payload : List.of(LeaseGrantedEvent.class, LeaseLostEvent.class)) {
+        for (Class<?> payload : EVENTS) {
             ResolvableType event = ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class, payload);
             Stream.of(context.getBeanNamesForType(
                             ResolvableType.forClassWithGenerics(ApplicationListener.class, event), false, false))
                     .<Class<?>>flatMap(name -> Stream.ofNullable(context.getType(name)))
                     .map(ClassUtils::getUserClass)
                     .forEach(type -> {
+                        exist = true;
                         Method method = ClassUtils.getMethodIfAvailable(
                                 type, "onApplicationEvent", PayloadApplicationEvent.class);
                         if (method != null) {
-                            check(method, type, payload == LeaseLostEvent.class);
+                            check(method, type);
                         }
                     });
         }
     }
 
-    /** With {@link PrimaryOnly}, a listener of the grant holds the lease on any thread. */
-    private void check(Method method, Class<?> type, boolean stops) {
+    private void check(Method method, Class<?> type) {
         boolean isAsync = MethodSettings.isAsync(method, type)
                 && context.getBeanNamesForType(AsyncAnnotationBeanPostProcessor.class, false, false).length > 0;
-        if ((isAsync || MethodSettings.returnsLateResult(method))
-                && (stops || !AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class))) {
-            throw new IllegalStateException(method + " can't listen to "
-                    + (stops ? "LeaseLostEvent" : "LeaseGrantedEvent")
-                    + ": it returns before its work has ended, so the lease could be released too early. Remove @Async,"
-                    + " and return void" + (stops ? "" : ", or add @PrimaryOnly"));
+        if (isAsync || MethodSettings.returnsLateResult(method)) {
+            throw new IllegalStateException(
+                    method + " can't listen to the events of the lease: it returns before its work"
+                            + " has ended, so the lease could be released too early. Remove @Async, and return void");
         }
     }
 

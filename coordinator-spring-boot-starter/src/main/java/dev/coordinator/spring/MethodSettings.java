@@ -2,7 +2,6 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
-import dev.coordinator.client.internal.job.UnnamedJobs;
 import dev.coordinator.job.internal.JobDefinition;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -14,8 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.context.ApplicationListener;
-import org.springframework.context.event.EventListener;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -37,10 +34,7 @@ record MethodSettings(
         Optional<String> pool,
         Optional<Duration> maxDuration,
         boolean handlesRequests,
-        boolean isAsync,
-        boolean isListener,
         boolean isScheduled,
-        boolean hasCron,
         String jobName,
         Recording recording,
         Duration catchUp,
@@ -50,14 +44,19 @@ record MethodSettings(
     /** How the cluster records the runs. */
     enum Recording {
         NAMED,
+        /** It has no name, but an option that only a recorded job can have. */
+        WITH_OPTIONS,
+        /** Its schedule decides whether it is a job or a poller. */
         UNNAMED,
-        /** The method has no {@code cron}, or instances that only use ShedLock may make its runs. */
+        /** Instances that only use ShedLock may make its runs, so a record could repeat one. */
         NONE
     }
 
+    /** Stands between the class and the method in the name of a job. */
+    private static final String SEPARATOR = "::";
+
     private static final Duration SHORTEST = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofDays(365);
-    private static final Duration UNNAMED_CATCH_UP = Duration.ofHours(1);
     private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
     /** Leaves room for a hash, and for the number of a second job with the same name. */
@@ -71,42 +70,41 @@ record MethodSettings(
         PrimaryOnly annotation =
                 Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, PrimaryOnly.class));
         Set<Scheduled> schedules = AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class);
-        boolean hasCron = schedules.stream().anyMatch(each -> !each.cron().isEmpty());
         Optional<String> job = resolve(annotation.job(), environment).map(JobDefinition::checkName);
         Optional<Duration> catchUp = resolve(annotation.catchUp(), environment)
                 .map(text -> duration("catchUp", text, JobDefinition.MIN_CATCH_UP, "1s"));
-        Recording recording = Recording.NONE;
-        if (job.isPresent()) {
-            checkNamedJob(method, type, schedules);
-            recording = Recording.NAMED;
-        } else if (hasCron
-                && !MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
-                        .isPresent(SCHEDULER_LOCK)) {
-            recording = Recording.UNNAMED;
+        boolean hasOptions = catchUp.isPresent() || annotation.repeatInterrupted();
+        Recording recording = hasOptions ? Recording.WITH_OPTIONS : Recording.UNNAMED;
+        if (job.isPresent() || hasOptions) {
+            checkJob(method, schedules);
         }
-        require(
-                job.isPresent() || (catchUp.isEmpty() && !annotation.repeatInterrupted()),
-                "catchUp and repeatInterrupted need a job");
+        if (job.isPresent()) {
+            recording = Recording.NAMED;
+        } else if (MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(SCHEDULER_LOCK)) {
+            require(!hasOptions, "with @SchedulerLock, catchUp and repeatInterrupted need a job name");
+            recording = Recording.NONE;
+        }
         return new MethodSettings(
-                PrimaryRuns.name(method),
+                method.getDeclaringClass().getSimpleName() + "." + method.getName() + "()",
                 resolve(annotation.pool(), environment)
                         .map(pool -> Member.of(pool, "any").pool()),
                 resolve(annotation.maxDuration(), environment)
                         .map(text -> duration("maxDuration", text, SHORTEST, "1ms")),
                 WebRequests.areHandledBy(method),
-                isAsync(method, type),
-                isListener(method, type),
                 !schedules.isEmpty(),
-                hasCron,
                 job.orElseGet(() -> defaultJobName(method, type)),
                 recording,
-                catchUp.orElse(job.isPresent() ? JobDefinition.DEFAULT_CATCH_UP : UNNAMED_CATCH_UP),
+                catchUp.orElse(JobDefinition.DEFAULT_CATCH_UP),
                 annotation.repeatInterrupted(),
                 annotation.fenced());
     }
 
+    static boolean isDefaultJobName(String job) {
+        return job.contains(SEPARATOR);
+    }
+
     private static String defaultJobName(Method method, Class<?> type) {
-        String name = ClassUtils.getUserClass(type).getSimpleName() + UnnamedJobs.SEPARATOR + method.getName();
+        String name = ClassUtils.getUserClass(type).getSimpleName() + SEPARATOR + method.getName();
         String plain = name.replaceAll("[^A-Za-z0-9_:]", "_");
         if (plain.equals(name) && name.length() <= MAX_PLAIN_NAME) {
             return name;
@@ -115,20 +113,14 @@ record MethodSettings(
         return plain.replaceAll("([^:]{" + part + "})[^:]+", "$1") + "." + Integer.toHexString(name.hashCode());
     }
 
-    private static void checkNamedJob(Method method, Class<?> type, Set<Scheduled> schedules) {
+    private static void checkJob(Method method, Set<Scheduled> schedules) {
         require(schedules.size() == 1, "a job needs exactly one @Scheduled");
         Scheduled scheduled = schedules.iterator().next();
         require(
-                scheduled.fixedRate() < 0
-                        && scheduled.fixedRateString().isEmpty()
-                        && (!scheduled.cron().isEmpty()
-                                || scheduled.fixedDelay() >= 0
-                                || !scheduled.fixedDelayString().isEmpty()),
-                "a job needs cron or fixedDelay");
+                Math.max(scheduled.fixedDelay(), scheduled.fixedRate()) >= 0
+                        || !(scheduled.cron() + scheduled.fixedDelayString() + scheduled.fixedRateString()).isEmpty(),
+                "a job needs cron, fixedDelay or fixedRate");
         require(hasParametersOfJob(method), "a job can have only an Instant and an Epoch as parameters");
-        require(
-                !isAsync(method, type),
-                "a job can't be @Async, because it would be recorded as finished before its work has ended");
     }
 
     static boolean hasParametersOfJob(Method method) {
@@ -138,11 +130,6 @@ record MethodSettings(
     static boolean isAsync(Method method, Class<?> type) {
         return AnnotatedElementUtils.hasAnnotation(method, Async.class)
                 || AnnotatedElementUtils.hasAnnotation(type, Async.class);
-    }
-
-    private static boolean isListener(Method method, Class<?> type) {
-        return AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
-                || (method.getName().equals("onApplicationEvent") && ApplicationListener.class.isAssignableFrom(type));
     }
 
     static boolean returnsFuture(Method method) {
@@ -156,7 +143,7 @@ record MethodSettings(
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) != null;
     }
 
-    private static void require(boolean condition, String problem) {
+    static void require(boolean condition, String problem) {
         if (!condition) {
             throw new IllegalArgumentException(problem);
         }

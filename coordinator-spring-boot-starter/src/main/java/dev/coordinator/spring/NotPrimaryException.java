@@ -3,8 +3,7 @@ package dev.coordinator.spring;
 /**
  * Thrown by a {@link PrimaryOnly} method that isn't run, because this instance doesn't work as the primary.
  *
- * <p>A {@code void} method is skipped instead if each instance gets the call: from a {@code Scheduled} method, an event, or the start of
- * the application. Within another {@code @PrimaryOnly} method, it always throws.
+ * <p>A standby skips the runs of the scheduler instead, and the {@code void} calls of a runner or of a listener of the start.
  */
 public final class NotPrimaryException extends IllegalStateException {
 

@@ -21,11 +21,15 @@ import java.lang.annotation.Target;
  * <p>A parameter of type {@link Epoch} receives the epoch if the caller passes null, as Spring's scheduler does. Other
  * beans can read it from {@link CurrentEpoch}.
  *
- * <p>On a standby, the call throws {@link NotPrimaryException}, and a method of a controller responds with 503. A {@code
- * void} method is skipped instead if a {@code Scheduled} method, an event or a runner has led to the call.
+ * <p>On a standby, the call throws {@link NotPrimaryException}, and a method of a controller responds with 503. Only the
+ * runs of the scheduler are skipped, and the {@code void} calls of a runner or of a listener of the start.
  *
- * <p>The lease is released only after the method has returned. Its thread is interrupted when the lease has ended, and at
- * a shutdown or a release after {@code coordinator.stop-timeout}. None of its transactions commits after that.
+ * <p>A {@code Scheduled} method with {@code cron}, or with a delay or rate of a minute or more, is a recorded job. A new
+ * primary makes up its latest missed run, and never starts a finished one again. A parameter of type {@link
+ * java.time.Instant} receives the due time, for use as an idempotency key.
+ *
+ * <p>The lease is released only after the method has returned. Its thread is interrupted when the lease has ended, but not
+ * for a shutdown. The transactions that are open at the interrupt roll back.
  *
  * <p>As with {@code @Transactional}, Spring doesn't intercept {@code this.sendInvoices()}. So the application doesn't start
  * if an unguarded method makes such a call.
@@ -45,29 +49,26 @@ public @interface PrimaryOnly {
      * Longest time that one call of the method may take, such as {@code "10m"}; from 1 ms to 365 days. Default: no
      * limit. May contain placeholders.
      *
-     * <p>After this time the thread is interrupted, and the instance is unelectable in the pool until the method has
-     * ended. The lease isn't renewed meanwhile, and is released only after the method has ended. With {@code
-     * coordinator.enabled=false}, the thread is only interrupted.
+     * <p>After this time the thread is interrupted. If the method has not ended 10 s later, the instance is unelectable in
+     * the pool until it has, so the lease expires. With {@code coordinator.enabled=false}, the thread is only interrupted.
      */
     String maxDuration() default "";
 
     /**
      * Name under which the runs of a {@code @Scheduled} method are recorded in the cluster: 1 to 64 characters of
-     * {@code [A-Za-z0-9._:-]}, unique in the application. For {@code cron} and {@code fixedDelay}. May contain
-     * placeholders. Default: a {@code cron} method is named after its class and itself, and other runs are not recorded.
-     *
-     * <p>A new primary makes up the latest missed run, and never starts a finished one again. Each due run is done or
-     * reported. A parameter of type {@link java.time.Instant} receives the due time, for use as an idempotency key.
+     * {@code [A-Za-z0-9._:-]}, unique in the application. It keeps the record when the method is renamed, and makes a job
+     * of a method with a shorter delay. May contain placeholders. Default: the class and the method, as in {@code
+     * Invoices::send}.
      */
     String job() default "";
 
     /**
-     * How long after its due time a run of the {@link #job} may still start; from 1 s to 365 days. Default: {@code
-     * "24h"}; a {@code cron} method without a job name has an hour. May contain placeholders.
+     * How long after its due time a run of the job may still start; from 1 s to 365 days. Default: {@code
+     * "24h"}. May contain placeholders.
      */
     String catchUp() default "";
 
-    /** Whether an interrupted run of the {@link #job} starts again, at most twice. Default: it is only reported. */
+    /** Whether an interrupted run of the job starts again, at most twice. Default: it is only reported. */
     boolean repeatInterrupted() default false;
 
     /**

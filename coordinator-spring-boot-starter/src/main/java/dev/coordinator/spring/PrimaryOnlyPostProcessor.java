@@ -4,10 +4,10 @@ import dev.coordinator.spring.MethodSettings.Recording;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +59,9 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
     private final Advisor primaryOnly;
     private final Environment environment;
-    private final Set<String> namedPools = ConcurrentHashMap.newKeySet();
-    /** Wrappers that other beans of a circle have received before the bean was complete. */
-    private final List<Object> earlyWrappers = new CopyOnWriteArrayList<>();
+    private final Set<MethodSettings> methods = ConcurrentHashMap.newKeySet();
+    /** Spring creates this bean on the thread that refreshes the context, before those of the application. */
+    private final Thread startingThread = Thread.currentThread();
 
     private Optional<ConfigurableListableBeanFactory> beans = Optional.empty();
     private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
@@ -104,15 +104,26 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         }
     }
 
-    /** Returns the pools that methods name, also those of beans that don't exist yet. */
-    Set<String> namedPools() {
+    Thread startingThread() {
+        return startingThread;
+    }
+
+    /**
+     * Returns the pools of the methods, also of beans that don't exist yet. Empty stands for that of the application. A
+     * {@code @Scheduled} method is work only if scheduling is enabled.
+     */
+    List<Optional<String>> poolsWithWork() {
         beans.ifPresent(factory -> Stream.of(factory.getBeanDefinitionNames())
                 .filter(name -> !factory.containsSingleton(name)
                         && !factory.getBeanDefinition(name).isAbstract())
                 .flatMap(name -> Stream.ofNullable(factory.getType(name, false)))
                 .filter(super::isEligible)
                 .forEach(type -> readSettings(type)));
-        return Set.copyOf(namedPools);
+        boolean schedules = count(ScheduledAnnotationBeanPostProcessor.class) > 0;
+        return methods.stream()
+                .filter(method -> schedules || !method.isScheduled() || method.handlesRequests())
+                .map(MethodSettings::pool)
+                .toList();
     }
 
     private void readSettings(Class<?> type) {
@@ -122,8 +133,9 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     private void readSettings(Method method, Class<?> type) {
         try {
             MethodSettings settings = MethodSettings.of(method, type, environment);
-            settings.pool().ifPresent(namedPools::add);
-            if (settings.recording() == Recording.NAMED && hasOtherScheduling()) {
+            methods.add(settings);
+            if (Set.of(Recording.NAMED, Recording.WITH_OPTIONS).contains(settings.recording())
+                    && hasOtherScheduling()) {
                 throw new IllegalArgumentException("the runs of a job can't be recorded, because another library has"
                         + " replaced Spring's ScheduledAnnotationBeanPostProcessor");
             }
@@ -132,11 +144,13 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         }
     }
 
-    private boolean hasOtherScheduling() {
-        return beans.filter(factory ->
-                        factory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false).length
-                                > factory.getBeanNamesForType(EpochScheduling.Processor.class, false, false).length)
-                .isPresent();
+    boolean hasOtherScheduling() {
+        return count(ScheduledAnnotationBeanPostProcessor.class) > count(EpochScheduling.Processor.class);
+    }
+
+    private int count(Class<?> type) {
+        return beans.map(factory -> factory.getBeanNamesForType(type, false, false).length)
+                .orElse(0);
     }
 
     /** Ahead of time, Spring passes the class of an existing proxy. That proxy will receive our advisor too. */
@@ -171,40 +185,14 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         return bean;
     }
 
+    /** Other post-processors would receive the bean without its wrapper, and some keep it to call it later. */
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
-        Object result = wrap(bean, name);
-        if (result instanceof Advised advised && isIn(advised)) {
-            forEachPrimaryOnly(AopUtils.getTargetClass(bean), this::checkIsGuardedInCircle);
-            earlyWrappers.add(result);
-        }
-        return result;
-    }
-
-    /** Other post-processors receive a bean of a circle without its wrapper, and some keep it to call it later. */
-    private void checkIsGuardedInCircle(Method method) {
-        boolean isListener = method.getName().equals("onApplicationEvent")
-                && ApplicationListener.class.isAssignableFrom(method.getDeclaringClass());
-        boolean hasOtherScheduling = !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
-                        .isEmpty()
-                && beans.orElseThrow().getBeanNamesForType(EpochScheduling.Processor.class, false, false).length == 0;
-        if (isListener || hasOtherScheduling) {
+        forEachPrimaryOnly(AopUtils.getTargetClass(bean), method -> {
             throw unusable(
-                    method,
-                    "Spring would call it on standbys too, because its bean is part of a circular reference. Break"
-                            + " the circle, for example with @Lazy");
-        }
-    }
-
-    /** Whether the wrapper has the guard. */
-    boolean isIn(Advised wrapper) {
-        return wrapper.indexOf(primaryOnly) >= 0;
-    }
-
-    Optional<Object> earlyWrapperOf(Object bean) {
-        return earlyWrappers.stream()
-                .filter(wrapper -> isSame(target(wrapper), target(bean)))
-                .findFirst();
+                    method, "its bean is part of a circular reference. Break the circle, for example with @Lazy");
+        });
+        return bean;
     }
 
     /** Returns the bean without its wrappers. */
@@ -213,20 +201,10 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         return inner == null ? bean : target(inner);
     }
 
-    @SuppressWarnings("ReferenceEquality")
-    private static boolean isSame(Object one, Object other) {
-        return one == other;
-    }
-
-    /** Spring itself replaces a bean of a circle by its early wrapper, but only if it gets the bare bean back. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return !AopUtils.isAopProxy(bean) && earlyWrapperOf(bean).isPresent() ? bean : wrap(bean, name);
-    }
-
-    private Object wrap(Object bean, String name) {
         Object result = super.postProcessAfterInitialization(bean, name);
-        if (result instanceof Advised advised && isIn(advised)) {
+        if (result instanceof Advised advised && advised.indexOf(primaryOnly) >= 0) {
             checkAsyncIsOutside(advised, AopUtils.getTargetClass(bean));
             wrapped.add(name);
             copyDependencies(target(bean), result);
@@ -285,7 +263,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                 throw unusable(
                         method,
                         caller + " calls it on this, which bypasses the guard, so it would run on every instance. Add"
-                                + " @PrimaryOnly to the caller, or move one of them to another bean");
+                                + " @PrimaryOnly to the caller, make a helper private, or move one of them to another bean");
             });
             checked.add(targetClass);
         }
@@ -334,12 +312,27 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             return Optional.of("a standby would discard the messages. Start the listener on the primary only, with a"
                     + " PrimaryLifecycle");
         }
+        if (method.getReturnType() == void.class && MethodSettings.isAsync(method, targetClass)) {
+            return Optional.of(
+                    "with @Async, no caller and no record could learn whether it has run. Return a"
+                            + " CompletableFuture. For a @Scheduled method, remove @Async, and raise spring.task.scheduling.pool.size");
+        }
+        if (listensAfterTransaction(method)) {
+            return Optional.of("a standby would drop the event after the transaction, and no caller could learn of it."
+                    + " Use the phase BEFORE_COMMIT, or store the event for a @Scheduled method");
+        }
         if (MethodSettings.returnsLateResult(method)
                 && !(MethodSettings.returnsFuture(method) && MethodSettings.isAsync(method, targetClass))) {
             return Optional.of("it returns before its work has ended, so the lease could be released too early."
                     + " Wait for the result in the method");
         }
         return WebRequests.problem(method);
+    }
+
+    private static boolean listensAfterTransaction(Method method) {
+        Map<String, @Nullable Object> listener = AnnotatedElementUtils.findMergedAnnotationAttributes(
+                method, "org.springframework.transaction.event.TransactionalEventListener", false, false);
+        return listener != null && !String.valueOf(listener.get("phase")).equals("BEFORE_COMMIT");
     }
 
     /** An application joins its pool at the end of its start, and learns a little later whether it is primary. */

@@ -1,10 +1,22 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.AsyncPrimaryJob;
+import dev.coordinator.client.Job;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.PrimaryTask;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.DirectMethodHandleDesc;
+import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
@@ -16,15 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.Opcodes;
-import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -40,8 +46,8 @@ import org.springframework.util.ClassUtils;
 final class SelfCalls {
 
     /** Coordinator calls their methods only with the lease. */
-    static final List<Class<?>> CALLED_ON_PRIMARY =
-            List.of(PrimaryTask.class, AsyncPrimaryJob.class, PrimaryListener.class, PrimaryLifecycle.class);
+    private static final List<Class<?>> CALLED_ON_PRIMARY =
+            List.of(PrimaryTask.class, Job.class, PrimaryListener.class, PrimaryLifecycle.class);
 
     /** The methods that each method calls on {@code this}, or turns into a lambda. A key is a name and a descriptor. */
     private final Map<String, Set<String>> callees = new LinkedHashMap<>();
@@ -82,7 +88,7 @@ final class SelfCalls {
         }
     }
 
-    /** Whether Spring or another class calls it on any instance. A method that the class calls itself may be a mere helper. */
+    /** Whether Spring or another class calls it on any instance. One that the class calls itself is a mere helper, unless it is public. */
     private boolean isEntry(String key) {
         Method method = methods.get(key);
         if (method == null) {
@@ -91,7 +97,9 @@ final class SelfCalls {
         if (method.isSynthetic() || isGuarded(key) || isCalledOnPrimary(method)) {
             return false;
         }
-        return isCalledBySpring(method) || (!Modifier.isPrivate(method.getModifiers()) && !isHelper(key));
+        return isCalledBySpring(method)
+                || Modifier.isPublic(method.getModifiers())
+                || (!Modifier.isPrivate(method.getModifiers()) && !isHelper(key));
     }
 
     private static boolean isCalledBySpring(Method method) {
@@ -137,40 +145,86 @@ final class SelfCalls {
 
     /** Skips the methods that a subclass has overridden. */
     private void read(Class<?> declaring, Predicate<String> isWanted) {
-        visitMethods(declaring, key -> {
+        for (MethodModel method : instanceMethodsOf(declaring)) {
+            String key = method.methodName().stringValue() + method.methodType().stringValue();
             Set<String> called = new LinkedHashSet<>();
-            return isWanted.test(key) && callees.putIfAbsent(key, called) == null
-                    ? new CallsOnThis(false, called::add, created -> readInner(declaring, created, called))
-                    : null;
-        });
-    }
-
-    /** An inner class counts like a lambda of the method that creates it. */
-    private static void readInner(Class<?> outer, String internalName, Set<String> called) {
-        if (internalName.startsWith(Type.getInternalName(outer) + "$")) {
-            Class<?> inner = ClassUtils.resolveClassName(internalName.replace('/', '.'), outer.getClassLoader());
-            if (CALLED_ON_PRIMARY.stream().noneMatch(each -> each.isAssignableFrom(inner))) {
-                visitMethods(inner, key -> new CallsOnThis(true, called::add, created -> {}));
+            if (isWanted.test(key) && callees.putIfAbsent(key, called) == null) {
+                addCalls(method, declaring, called);
+                readInnerClasses(method, declaring, called);
             }
         }
     }
 
-    /** @param readers receives the name and the descriptor of each instance method */
-    private static void visitMethods(Class<?> declaring, Function<String, @Nullable MethodVisitor> readers) {
-        try (InputStream file = declaring.getResourceAsStream(ClassUtils.getClassFileName(declaring))) {
-            if (file == null) {
-                return; // A generated class, or a native image.
-            }
-            ClassVisitor visitor = new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
-                @Override
-                public @Nullable MethodVisitor visitMethod(
-                        int access, String name, String descriptor, String signature, String[] exceptions) {
-                    return (access & Opcodes.ACC_STATIC) == 0 ? readers.apply(name + descriptor) : null;
+    /** An inner class counts like a lambda of the method that creates it. */
+    private static void readInnerClasses(MethodModel method, Class<?> outer, Set<String> called) {
+        for (CodeElement element : codeOf(method)) {
+            if (element instanceof NewObjectInstruction creation
+                    && creation.className().asInternalName().startsWith(Type.getInternalName(outer) + "$")) {
+                Class<?> inner = ClassUtils.resolveClassName(
+                        creation.className().asInternalName().replace('/', '.'), outer.getClassLoader());
+                if (!Modifier.isStatic(inner.getModifiers())
+                        && CALLED_ON_PRIMARY.stream().noneMatch(each -> each.isAssignableFrom(inner))) {
+                    instanceMethodsOf(inner).forEach(each -> addCalls(each, outer, called));
                 }
-            };
-            new ClassReader(file).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            }
+        }
+    }
+
+    /** A bean may also call its wrapper. So a call counts only if its method has no other object of the called type. */
+    private static void addCalls(MethodModel method, Class<?> declaring, Set<String> called) {
+        Set<ClassDesc> onlyThis = new HashSet<>();
+        Stream.<Class<?>>iterate(declaring, each -> each != null, Class::getSuperclass)
+                .forEach(each -> onlyThis.add(each.describeConstable().orElseThrow()));
+        Set<ClassDesc> others = new HashSet<>(method.methodTypeSymbol().parameterList());
+        codeOf(method).forEach(element -> typeOfResult(element).ifPresent(others::add));
+        onlyThis.removeAll(others);
+        if (!onlyThis.contains(declaring.describeConstable().orElseThrow())) {
+            return;
+        }
+        for (CodeElement element : codeOf(method)) {
+            if (element instanceof InvokeInstruction call
+                    && onlyThis.contains(call.owner().asSymbol())) {
+                called.add(call.name().stringValue() + call.type().stringValue());
+            } else if (element instanceof InvokeDynamicInstruction lambda
+                    && lambda.bootstrapArgs().size() > 1
+                    && lambda.bootstrapArgs().get(1) instanceof DirectMethodHandleDesc target
+                    && onlyThis.contains(target.owner())
+                    && lambda.typeSymbol().parameterCount() > 0
+                    && CALLED_ON_PRIMARY.stream()
+                            .map(Class::descriptorString)
+                            .noneMatch(lambda.typeSymbol().returnType().descriptorString()::equals)) {
+                called.add(target.methodName() + target.lookupDescriptor());
+            }
+        }
+    }
+
+    /** The field {@code this$0} of an inner class holds the bean itself. */
+    private static Optional<ClassDesc> typeOfResult(CodeElement element) {
+        return switch (element) {
+            case FieldInstruction field when !field.name().equalsString("this$0") -> Optional.of(field.typeSymbol());
+            case InvokeInstruction call -> Optional.of(call.typeSymbol().returnType());
+            case TypeCheckInstruction cast -> Optional.of(cast.type().asSymbol());
+            case NewObjectInstruction creation ->
+                Optional.of(creation.className().asSymbol());
+            default -> Optional.empty();
+        };
+    }
+
+    private static List<CodeElement> codeOf(MethodModel method) {
+        return method.code().map(CodeModel::elementList).orElse(List.of());
+    }
+
+    /** A generated class has no file, and neither has one in a native image. */
+    private static List<MethodModel> instanceMethodsOf(Class<?> declaring) {
+        try (InputStream file = declaring.getResourceAsStream(ClassUtils.getClassFileName(declaring))) {
+            return file == null
+                    ? List.of()
+                    : ClassFile.of().parse(file.readAllBytes()).methods().stream()
+                            .filter(method -> !method.flags().has(AccessFlag.STATIC))
+                            .toList();
         } catch (IOException | IllegalArgumentException e) {
             LogFactory.getLog(SelfCalls.class).debug("can't look for unguarded calls in " + declaring, e);
+            return List.of();
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.spring;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
@@ -26,6 +27,15 @@ final class StopOrder {
                             && component.getPhase() == phase
                             && !(component instanceof JobPools))
                     .forEach(name -> beans.registerDependentBean(name, pools));
+        }
+    }
+
+    /** Spring may wait for the runs only when it destroys their executors. The leases must be held until then. */
+    static void destroyExecutorsFirst(ConfigurableListableBeanFactory beans) {
+        for (String pools : beans.getBeanNamesForType(JobPools.class, false, false)) {
+            for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
+                beans.registerDependentBean(pools, executor);
+            }
         }
     }
 

@@ -41,9 +41,6 @@ final class WebRequests {
         if (List.of(method.getParameterTypes()).contains(Epoch.class)) {
             return Optional.of("Spring would read the Epoch parameter from the request. Inject CurrentEpoch instead");
         }
-        if (MethodSettings.isAsync(method, method.getDeclaringClass()) && method.getReturnType() == void.class) {
-            return Optional.of("a standby would confirm requests that it discards. Remove @Async");
-        }
         if (LATE_RESULTS.contains(resultType(method).getName())) {
             return Optional.of("it returns before its work has ended. Wait for the result in the method");
         }

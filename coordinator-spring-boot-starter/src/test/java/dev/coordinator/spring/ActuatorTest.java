@@ -8,6 +8,7 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.time.Time;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,7 +38,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 @Timeout(180)
 final class ActuatorTest {
 
-    private final ManualTime time = new ManualTime();
+    private final ManualTime time = new ManualTime().setWallClock(Instant.EPOCH);
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     CoordinatorAutoConfiguration.class,
@@ -83,6 +85,7 @@ final class ActuatorTest {
             new Thread(() -> ManualApplications.advanceUntil(time, started::get)).start();
             application
                     .withPropertyValues(setting + "=true")
+                    .withBean(GuardTest.Sender.class)
                     .withBean(
                             Coordinator.class,
                             () -> ClientTime.set(
@@ -107,6 +110,17 @@ final class ActuatorTest {
                         ManualApplications.close(context, time);
                     });
         }
+    }
+
+    @Test
+    void instanceWithoutWorkIsUpWithoutACluster() {
+        application
+                .withPropertyValues(
+                        "coordinator.endpoints=127.0.0.1:" + FreePorts.draw(),
+                        "management.health.coordinator.require-contact=true")
+                .run(context -> assertThat(
+                                context.getBean(HealthIndicator.class).health())
+                        .isEqualTo(Health.up().build()));
     }
 
     @Test

@@ -2,22 +2,18 @@ package dev.coordinator.spring;
 
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ClientTime;
-import dev.coordinator.client.internal.StartQueue;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,9 +33,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.task.TaskExecutor;
-import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -50,7 +43,6 @@ final class ApplicationStartTest {
 
     private final ManualTime time = new ManualTime();
     private final List<String> done = new CopyOnWriteArrayList<>();
-    private final List<Thread> asyncThreads = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> beanStarted = new CompletableFuture<>();
     private final ApplicationContextRunner quiet = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing")
@@ -148,141 +140,6 @@ final class ApplicationStartTest {
         assertThat(output).contains("set coordinator.enabled=false");
     }
 
-    @EnableAsync
-    static class Mailer {
-        @Async
-        @PrimaryOnly
-        void send(List<String> done) {
-            done.add("sent");
-        }
-    }
-
-    @Test
-    void asyncCallBeforeTheJoinWaitsOnItsExecutor() {
-        quiet.withBean(
-                        Coordinator.class,
-                        () -> ClientTime.standaloneBuilder(time).connect())
-                .withBean(Mailer.class)
-                .withInitializer(context -> context.getBeanFactory()
-                        .registerSingleton(
-                                "early",
-                                new Component(
-                                        0, () -> context.getBean(Mailer.class).send(done))))
-                .run(context -> await().until(() -> done.contains("sent")));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void asyncCallOfAnotherThreadWaitsForTheRoleAndThrowsOnAStandby(boolean becomesPrimary) {
-        ApplicationContextRunner mailing = quiet.withPropertyValues(
-                        missingCluster(), "coordinator.enabled=" + !becomesPrimary)
-                .withBean(Mailer.class)
-                .withInitializer(context -> context.getBeanFactory().registerSingleton("early", new Component(0, () -> {
-                    Mailer mailer = context.getBean(Mailer.class);
-                    awaitWaiting(() -> {
-                        try {
-                            mailer.send(done);
-                        } catch (NotPrimaryException e) {
-                            done.add("refused");
-                        }
-                    });
-                    done.add("waiting");
-                })));
-        CompletableFuture<Void> run = CompletableFuture.runAsync(
-                () -> mailing.run(context -> await().until(() -> done.size() == 2)), task -> new Thread(task).start());
-        await().until(() -> run.isDone() || done.contains("waiting"));
-
-        ManualApplications.advanceUntil(time, run::isDone);
-
-        assertThat(run).isCompleted();
-        assertThat(done).contains(becomesPrimary ? "sent" : "refused");
-    }
-
-    @Test
-    void asyncCallOfABeanWaitsForTheBeansOfALaterTerm() {
-        whileBeansOfALaterTermStart(mailer -> mailer.send(done), context -> {
-            await().until(() -> asyncThreads.size() == 1 && isWaiting(asyncThreads.get(0)));
-            assertThat(done).isEmpty();
-
-            beanStarted.complete(null);
-
-            await().until(() -> done.contains("sent"));
-        });
-    }
-
-    @Test
-    void asyncCallOfAnotherThreadThrowsWhileTheBeansOfALaterTermStart() {
-        whileBeansOfALaterTermStart(mailer -> {}, context -> {
-            assertThatThrownBy(() -> context.getBean(Mailer.class).send(done)).isInstanceOf(NotPrimaryException.class);
-
-            assertThat(asyncThreads).isEmpty();
-        });
-    }
-
-    @Test
-    void queuedAsyncCallsShareOneLimitForTheBeans() {
-        whileBeansOfALaterTermStart(mailer -> {}, context -> {
-            ApplicationMembership pool = context.getBean(ApplicationMembership.class);
-            assertThat(pool.isStartingBeans()).isTrue();
-
-            time.advance(StartQueue.LIMIT);
-
-            assertThat(pool.isBefore(ApplicationTerm.Stage.ADMITTED)).isTrue();
-            assertThat(pool.isStartingBeans()).isFalse();
-        });
-    }
-
-    private void whileBeansOfALaterTermStart(Consumer<Mailer> bean, Consumer<ConfigurableApplicationContext> check) {
-        AtomicReference<Runnable> onStart = new AtomicReference<>(() -> {});
-        CompletableFuture<Void> isStarting = new CompletableFuture<>();
-        quiet.withBean(
-                        Coordinator.class,
-                        () -> ClientTime.standaloneBuilder(time).connect())
-                .withBean(Mailer.class)
-                .withBean("taskExecutor", TaskExecutor.class, () -> task -> {
-                    Thread thread = new Thread(task);
-                    thread.start();
-                    asyncThreads.add(thread);
-                })
-                .withBean(
-                        PrimaryLifecycle.class,
-                        () -> bean(() -> Objects.requireNonNull(onStart.get()).run()))
-                .run(context -> {
-                    Membership membership = context.getBean(Membership.class);
-                    membership.unelectable("for a moment");
-                    ManualApplications.advanceUntil(time, () -> !membership.isPrimary());
-                    onStart.set(() -> {
-                        bean.accept(context.getBean(Mailer.class));
-                        isStarting.complete(null);
-                        beanStarted.join();
-                    });
-                    time.advance(StartQueue.LIMIT);
-                    membership.electable();
-                    try {
-                        ManualApplications.advanceUntil(time, isStarting::isDone);
-                        check.accept(context);
-                    } finally {
-                        beanStarted.complete(null);
-                        ManualApplications.close(context, time);
-                    }
-                });
-    }
-
-    @Test
-    void asyncCallThrowsToItsCallerAfterAStartWithoutACluster() {
-        CompletableFuture<Void> run = CompletableFuture.runAsync(
-                () -> quiet.withPropertyValues(missingCluster())
-                        .withBean(Mailer.class)
-                        .run(context -> assertThatThrownBy(
-                                        () -> context.getBean(Mailer.class).send(done))
-                                .isInstanceOf(NotPrimaryException.class)),
-                task -> new Thread(task).start());
-
-        ManualApplications.advanceUntil(time, run::isDone);
-
-        assertThat(run).isCompleted();
-    }
-
     @Test
     void callBeforeTheJoinThrowsOnTheStartingThread() {
         quiet.withPropertyValues("coordinator.enabled=false")
@@ -292,29 +149,6 @@ final class ApplicationStartTest {
                         .rootCause()
                         .isInstanceOf(NotPrimaryException.class)
                         .hasMessageContaining("only at the end of its start"));
-    }
-
-    @Test
-    void callsBeforeTheJoinWaitOnOtherThreadsAndRunInTheirOrderUntilTheLimit() {
-        quiet.withPropertyValues("coordinator.enabled=false")
-                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
-                .withInitializer(atPhaseZero(jobs -> {
-                    awaitWaiting(() -> jobs.run(() -> done.add("first")));
-                    awaitWaiting(() -> jobs.run(() -> {
-                        done.add("long");
-                        beanStarted.join();
-                    }));
-                    awaitWaiting(() -> jobs.run(() -> done.add("last")));
-                }))
-                .run(context -> {
-                    await().until(() -> done.contains("long"));
-                    context.getBean(Jobs.class).bill(done);
-                    assertThat(done).containsExactly("bean", "first", "long", "billed");
-
-                    time.advance(StartQueue.LIMIT);
-                    ManualApplications.advanceUntil(time, () -> done.contains("last"));
-                    beanStarted.complete(null);
-                });
     }
 
     @Test

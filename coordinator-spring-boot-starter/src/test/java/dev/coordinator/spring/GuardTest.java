@@ -1,6 +1,5 @@
 package dev.coordinator.spring;
 
-import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +12,7 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.Callable;
@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -48,6 +49,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
@@ -64,20 +66,6 @@ final class GuardTest {
             .withBean(Done.class, () -> new Done(done));
 
     @ParameterizedTest
-    @CsvSource({"Payer, Planner", "Planner, Payer", "CachingPayer, Planner", "Planner, CachingPayer"})
-    void beansOfACircleAreGuarded(String first, String second) throws ClassNotFoundException {
-        ManualApplications.withScheduler(application, time)
-                .withUserConfiguration(nested(first), nested(second), Features.class)
-                .run(context -> {
-                    advanceUntil(time, () -> done.containsAll(List.of("paid", "billed")));
-                    lose(context);
-                    done.clear();
-                    advanceUntil(time, () -> done.size() > 10);
-                    assertThat(done).containsOnly("planned");
-                });
-    }
-
-    @ParameterizedTest
     @CsvSource({
         "Initializing, init or destroy method",
         "Disposable, init or destroy method",
@@ -90,7 +78,9 @@ final class GuardTest {
         "Suspending, a suspend function",
         "CircularListener, circular reference",
         "EpochFromRequest, Inject CurrentEpoch",
-        "AsyncRequest, would confirm requests",
+        "AsyncRequest, Return a CompletableFuture",
+        "AsyncSchedule, remove @Async",
+        "ListenerAfterCommit, no caller could learn",
         "StartListener, Spring calls it only once",
         "StreamedResponse, returns before its work has ended",
         "LateResponse, returns before its work has ended"
@@ -109,12 +99,12 @@ final class GuardTest {
     @ParameterizedTest
     @CsvSource({
         "CallsItself, tick()",
-        "CallsItselfWithBranches, order()",
-        "CallsItselfWithArithmetic, order()",
         "CallsItselfInAnInnerClass, start()",
         "CallsItselfInALambda, start()",
         "CallsItselfInADefaultMethod, tick()",
-        "CallsItselfThroughAHelper, order()"
+        "CallsItselfThroughAHelper, order()",
+        "CallsItselfInAPublicHelper, help()",
+        "CallsItselfByReference, start()"
     })
     void classThatBypassesItsOwnGuardIsRejected(String bean, String caller) throws ClassNotFoundException {
         application
@@ -151,27 +141,6 @@ final class GuardTest {
         @Scheduled(fixedDelay = 1000)
         void tick() {
             send("at " + hashCode(), hashCode() + 1L);
-        }
-    }
-
-    static class CallsItselfWithBranches extends Sender {
-        void order(boolean rush, String text, int kind) {
-            send(
-                    rush && text != null ? text : "b",
-                    switch (kind) {
-                        case 1 -> 10L;
-                        case 2 -> throw new IllegalArgumentException();
-                        default -> kind > 7 ? 20L : 30L;
-                    });
-        }
-    }
-
-    static class CallsItselfWithArithmetic extends Sender {
-        private long sent;
-        private int orders;
-
-        void order(long[] cents, double rate, float tax) {
-            send("no. " + orders++ + (int) (cents[0] * rate) + -tax + (cents.length << 2), (sent++ ^ cents[1]++) >> 1);
         }
     }
 
@@ -236,6 +205,23 @@ final class GuardTest {
         }
     }
 
+    static class CallsItselfInAPublicHelper extends Sender {
+        @PrimaryOnly
+        void guarded() {
+            help();
+        }
+
+        public void help() {
+            send("a", 1);
+        }
+    }
+
+    static class CallsItselfByReference extends Sender {
+        void start(Map<String, Long> invoices) {
+            invoices.forEach(this::send);
+        }
+    }
+
     static class CallsItselfSafely extends Sender {
         @PrimaryOnly
         void guarded(List<String> texts) {
@@ -245,6 +231,10 @@ final class GuardTest {
 
         void help() {
             send("a", 1);
+        }
+
+        void throughProvider(ObjectProvider<CallsItselfSafely> self) {
+            self.getObject().send("a", 1);
         }
 
         void throughWrapper(CallsItselfSafely wrapper) {
@@ -275,8 +265,8 @@ final class GuardTest {
             };
         }
 
-        boolean asJob(Membership membership) throws Exception {
-            return membership.runIfPrimary(epoch -> send("a", 1));
+        void asJob(Membership membership) {
+            membership.schedule("send", "0 3 * * * UTC", () -> send("a", 1));
         }
 
         @EventListener(LeaseGrantedEvent.class)
@@ -361,7 +351,7 @@ final class GuardTest {
     }
 
     private static void lose(ApplicationContext context) {
-        context.getBean(ApplicationMembership.class).onStandby(StandbyReason.STEP_DOWN);
+        context.getBean(JobPools.class).application().onStandby(StandbyReason.STEP_DOWN);
     }
 
     private static Class<?> nested(String name) throws ClassNotFoundException {
@@ -386,9 +376,6 @@ final class GuardTest {
             this.done = done;
         }
 
-        @Autowired
-        void use(Planner planner) {}
-
         @PrimaryOnly
         public void pay() {
             done.steps().add("paid");
@@ -412,26 +399,6 @@ final class GuardTest {
         @Override
         public void pay() {
             super.pay();
-        }
-    }
-
-    static class Planner {
-        private final Done done;
-        private Runnable pay = () -> {};
-
-        Planner(Done done) {
-            this.done = done;
-        }
-
-        @Autowired
-        void use(Payer payer) {
-            pay = payer::pay;
-        }
-
-        @Scheduled(fixedDelay = 5)
-        void plan() {
-            pay.run();
-            done.steps().add("planned");
         }
     }
 
@@ -535,6 +502,19 @@ final class GuardTest {
         @Async
         @PrimaryOnly
         void take() {}
+    }
+
+    static class AsyncSchedule {
+        @Async
+        @Scheduled(cron = "@daily")
+        @PrimaryOnly
+        void send() {}
+    }
+
+    static class ListenerAfterCommit {
+        @TransactionalEventListener
+        @PrimaryOnly
+        void book(String order) {}
     }
 
     static class StartListener implements ApplicationListener<ApplicationReadyEvent> {

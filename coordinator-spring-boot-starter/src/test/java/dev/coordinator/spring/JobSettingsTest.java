@@ -3,7 +3,6 @@ package dev.coordinator.spring;
 import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
@@ -17,13 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 
 /** Attributes of {@link PrimaryOnly}: a pool of its own, and a maximum duration. */
 @Timeout(180)
@@ -54,7 +56,7 @@ final class JobSettingsTest {
     @Test
     void poolOfAMethodIsIndependentOfTheApplicationsPool() {
         local.run(context -> {
-            context.getBean(ApplicationMembership.class).onStandby(StandbyReason.STEP_DOWN);
+            context.getBean(JobPools.class).application().onStandby(StandbyReason.STEP_DOWN);
             Reports reports = context.getBean(Reports.class);
             assertThat(reports.epoch()).isEqualTo(new Epoch(1));
             assertThatThrownBy(() -> reports.within(reports::hang)).isInstanceOf(NotPrimaryException.class);
@@ -87,42 +89,9 @@ final class JobSettingsTest {
     @Test
     void methodCanNameTheApplicationsPool() {
         local.withPropertyValues("pool=billing").run(context -> {
-            context.getBean(ApplicationMembership.class).onStandby(StandbyReason.STEP_DOWN);
+            context.getBean(JobPools.class).application().onStandby(StandbyReason.STEP_DOWN);
             assertThatThrownBy(context.getBean(Reports.class)::epoch).isInstanceOf(NotPrimaryException.class);
         });
-    }
-
-    @Test
-    void leaseIsHeldUntilAnOverdueRunHasEndedAndTheApplicationsOwnReasonOutlastsIt() {
-        application
-                .withBean(
-                        Coordinator.class,
-                        () -> ClientTime.standaloneBuilder(time).connect())
-                .run(context -> {
-                    Membership membership = context.getBean(Membership.class);
-                    Reports reports = context.getBean(Reports.class);
-                    await().ignoreExceptions().until(reports::isAdmitted);
-                    Thread work = new Thread(reports::hang);
-                    work.start();
-                    try {
-                        time.awaitTimer(Duration.ofMillis(50));
-                        time.advance(Duration.ofMillis(50));
-                        await().until(() -> reports.done().contains("interrupted"));
-                        membership.electable();
-                        await().untilAsserted(() ->
-                                assertThatThrownBy(reports::isAdmitted).isInstanceOf(NotPrimaryException.class));
-                        assertForThreeSeconds(() -> membership.fencingToken().orElse(0) == 1);
-                        membership.unelectable("no database");
-                    } finally {
-                        reports.end();
-                        work.join();
-                    }
-                    advanceUntil(time, () -> !membership.isPrimary());
-                    assertForThreeSeconds(() -> !membership.isPrimary());
-                    membership.electable();
-                    advanceUntil(time, () -> membership.fencingToken().orElse(0) == 2);
-                    ManualApplications.close(context, time);
-                });
     }
 
     @Test
@@ -137,12 +106,75 @@ final class JobSettingsTest {
         });
     }
 
-    private void assertForThreeSeconds(BooleanSupplier condition) {
-        for (int step = 0; step < 30; step++) {
-            time.advance(Duration.ofMillis(100));
-            time.awaitSchedulers();
-            assertThat(condition.getAsBoolean()).as("after %d steps", step).isTrue();
-        }
+    @ParameterizedTest
+    @CsvSource({
+        "Unscheduled, exactly one @Scheduled",
+        "Twice, exactly one @Scheduled",
+        "Never, never due",
+        "Hasty, at least 1 s",
+        "Once, listen to LeaseGrantedEvent",
+        "SameName, exists already",
+        "WithText, only an Instant and an Epoch"
+    })
+    void wrongJobIsRefusedAtTheStart(String bean, String problem) throws ClassNotFoundException {
+        local.withUserConfiguration(Scheduling.class, Class.forName(getClass().getName() + "$" + bean))
+                .run(context -> assertThat(context.getStartupFailure()).hasStackTraceContaining(problem));
+    }
+
+    @Test
+    void jobIsRefusedWithTheSchedulingOfAnotherLibrary() {
+        local.withBean(ScheduledAnnotationBeanPostProcessor.class)
+                .withUserConfiguration(Hasty.class)
+                .run(context -> assertThat(context.getStartupFailure()).hasStackTraceContaining("another library"));
+    }
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    static class Unscheduled {
+        @PrimaryOnly(repeatInterrupted = true)
+        void run() {}
+    }
+
+    static class Twice {
+        @Scheduled(cron = "@daily")
+        @Scheduled(cron = "@hourly")
+        @PrimaryOnly(job = "a")
+        void run() {}
+    }
+
+    static class Never {
+        @Scheduled(cron = "0 0 0 31 2 *")
+        @PrimaryOnly(job = "a")
+        void run() {}
+    }
+
+    static class Hasty {
+        @Scheduled(fixedDelay = 500)
+        @PrimaryOnly(job = "a")
+        void run() {}
+    }
+
+    static class Once {
+        @Scheduled(fixedDelay = 1000, timeUnit = TimeUnit.DAYS)
+        @PrimaryOnly
+        void run() {}
+    }
+
+    static class SameName {
+        @Scheduled(cron = "@daily")
+        @PrimaryOnly(job = "a")
+        void first() {}
+
+        @Scheduled(cron = "@daily")
+        @PrimaryOnly(job = "a")
+        void second() {}
+    }
+
+    static class WithText {
+        @Scheduled(cron = "@daily")
+        @PrimaryOnly(job = "a")
+        void run(String text) {}
     }
 
     @Lazy
@@ -161,11 +193,6 @@ final class JobSettingsTest {
 
         void end() {
             mayEnd.release();
-        }
-
-        @PrimaryOnly
-        boolean isAdmitted() {
-            return true;
         }
 
         @PrimaryOnly(pool = "${pool:reports}")

@@ -3,6 +3,7 @@ package dev.coordinator.spring;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,7 +24,9 @@ final class ManualApplications {
 
     private ManualApplications() {}
 
+    /** Sets the wall clock so that the epochs without a cluster begin at 1. */
     static ApplicationContextRunner application(ManualTime time) {
+        time.setWallClock(Instant.EPOCH);
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(CoordinatorAutoConfiguration.class))
                 .withBean(Time.class, () -> time);

@@ -42,6 +42,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -98,7 +99,7 @@ final class PrimaryOnlyTest {
                     .isInstanceOf(NotPrimaryException.class)
                     .hasMessageContaining("Jobs.count()");
 
-            context.getBean(ApplicationMembership.class).onPrimary(FIRST);
+            context.getBean(JobPools.class).application().onPrimary(FIRST);
             context.getBean(Jobs.class).write("b");
             assertThat(context.getBean(Jobs.class).done()).containsExactly("b 1");
         });
@@ -120,7 +121,8 @@ final class PrimaryOnlyTest {
             CompletableFuture<Void> work = CompletableFuture.runAsync(jobs::work, threads);
             await().until(() -> jobs.done().contains("begin"));
 
-            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> lose(context), threads);
+            CompletableFuture<Void> stop =
+                    CompletableFuture.runAsync(((ConfigurableApplicationContext) context)::stop, threads);
             awaitRejection(jobs);
             assertThat(stop).isNotDone();
             jobs.end();
@@ -170,30 +172,6 @@ final class PrimaryOnlyTest {
                         .hasStackTraceContaining("Only no-arg methods may be annotated with @Scheduled"));
     }
 
-    @Test
-    void methodIsInterruptedAfterTheTimeoutOfAShutdown() {
-        application
-                .withPropertyValues("coordinator.stop-timeout=0s")
-                .withUserConfiguration(Jobs.class)
-                .run(context -> {
-                    Jobs jobs = context.getBean(Jobs.class);
-                    CompletableFuture<Boolean> work = CompletableFuture.supplyAsync(
-                            () -> {
-                                jobs.work();
-                                return Thread.currentThread().isInterrupted();
-                            },
-                            threads);
-                    await().until(() -> jobs.done().contains("begin"));
-
-                    context.stop();
-
-                    assertThat(jobs.done()).containsExactly("begin", "end, interrupted: true");
-                    assertThat(work.join())
-                            .as("the thread continues with other work")
-                            .isFalse();
-                });
-    }
-
     /** Otherwise the next primary could write before the commit of this one. */
     @Test
     void transactionCommitsWithinTheRun() {
@@ -235,25 +213,6 @@ final class PrimaryOnlyTest {
             await().until(stop::isDone);
             assertThat(result.join()).isEqualTo("answer");
         });
-    }
-
-    @Test
-    void interruptDoesNotReleaseTheLeaseBeforeAnAsyncResult() {
-        application
-                .withPropertyValues("coordinator.stop-timeout=0s")
-                .withUserConfiguration(Pending.class)
-                .run(context -> {
-                    Pending pending = context.getBean(Pending.class);
-                    CompletableFuture<String> result = pending.run();
-                    await().until(pending::hasBegun);
-
-                    CompletableFuture<Void> stop = CompletableFuture.runAsync(context::stop, threads);
-                    assertKeepsWaiting(stop);
-                    pending.complete("answer");
-
-                    advanceUntil(time, stop::isDone);
-                    assertThat(result.join()).isEqualTo("answer");
-                });
     }
 
     @Test
@@ -323,7 +282,7 @@ final class PrimaryOnlyTest {
             List<String> done = context.getBean(Consumers.class).done();
             done.clear();
             context.getSourceApplicationContext().start();
-            assertThat(done).containsExactly("start first 1", "start second 1", "granted 1");
+            assertThat(done).containsExactly("start first 2", "start second 2", "granted 2");
         });
     }
 
@@ -438,15 +397,15 @@ final class PrimaryOnlyTest {
 
     private void assertKeepsWaiting(CompletableFuture<Void> stop) {
         for (int check = 0; check < 3; check++) {
-            time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
-            time.advance(PrimaryRuns.LEASE_CHECK_INTERVAL);
+            time.awaitTimer(Waits.CHECK_INTERVAL);
+            time.advance(Waits.CHECK_INTERVAL);
         }
-        time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
+        time.awaitTimer(Waits.CHECK_INTERVAL);
         assertThat(stop).isNotDone();
     }
 
     private static void lose(ApplicationContext context) {
-        context.getBean(ApplicationMembership.class).onStandby(StandbyReason.STEP_DOWN);
+        context.getBean(JobPools.class).application().onStandby(StandbyReason.STEP_DOWN);
     }
 
     static class Jobs {
@@ -700,7 +659,7 @@ final class PrimaryOnlyTest {
                             "--spring.application.name=billing",
                             "--spring.main.web-application-type=none",
                             "--coordinator.enabled=false",
-                            "--coordinator.stop-timeout=1h")
+                            "--spring.lifecycle.timeout-per-shutdown-phase=1h")
                     .getBean(EndingApplication.class)
                     .end();
         }
@@ -810,7 +769,9 @@ final class PrimaryOnlyTest {
     static class AsyncJob {
         @Async
         @PrimaryOnly
-        void run() {}
+        CompletableFuture<String> run() {
+            return new CompletableFuture<>();
+        }
     }
 
     static class AsyncBesideJob {

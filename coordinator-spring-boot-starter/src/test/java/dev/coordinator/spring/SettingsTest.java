@@ -104,7 +104,6 @@ final class SettingsTest {
                     coordinator.labels.a=${long}       | coordinator.labels is wrong: label a must be at most 256
                     coordinator.lease-ttl=20           | coordinator.lease-ttl is wrong: leaseTtl must be from 1 s to 3 h
                     coordinator.attempt-timeout=1ms    | coordinator.attempt-timeout is wrong: attemptTimeout must be from
-                    coordinator.stop-timeout=2h        | coordinator.stop-timeout is wrong: closeTimeout must be from
                     coordinator.tls.ca=missing.crt     | coordinator.tls is wrong: missing.crt
                     coordinator.tls.certificate=a      | Only one of coordinator.tls.certificate and coordinator.tls.key
                     coordinator.token-file=missing.txt | coordinator.token-file is wrong: missing.txt: no such file
@@ -154,6 +153,14 @@ final class SettingsTest {
                 .withPropertyValues("coordinator.endpoint=n1")
                 .run(context ->
                         assertThat(context).getFailure().rootCause().hasMessageContaining("coordinator.endpoint"));
+    }
+
+    @Test
+    void stopTimeoutIsAnError() {
+        application
+                .withPropertyValues("coordinator.stop-timeout=1m")
+                .run(context ->
+                        assertThat(context).getFailure().rootCause().hasMessageContaining("coordinator.stop-timeout"));
     }
 
     @Test

@@ -2,10 +2,8 @@ package dev.coordinator.spring;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.client.Epoch;
-import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,71 +69,6 @@ final class SpringGuideTest {
         assertThat(done).containsExactly("start 1", "stop");
     }
 
-    static class Exporter {
-
-        private final ProcessBuilder exportCommand;
-
-        Exporter(ProcessBuilder exportCommand) {
-            this.exportCommand = exportCommand;
-        }
-
-        // region child
-        @PrimaryOnly
-        void export() throws IOException, InterruptedException {
-            Process export = exportCommand.start();
-            try {
-                export.waitFor();
-            } finally {
-                export.destroy();
-                export.onExit().join(); // no interrupt ends this wait
-            }
-        }
-        // endregion
-    }
-
-    @Test
-    @FullTier("starts a process")
-    void interruptedMethodOutlastsItsChild() {
-        Exporter exporter = new Exporter(new ProcessBuilder("cat"));
-        Thread.currentThread().interrupt();
-
-        assertThatThrownBy(exporter::export).isInstanceOf(InterruptedException.class);
-
-        assertThat(ProcessHandle.current().children()).isEmpty();
-    }
-
-    class Invoices {
-
-        @PrimaryOnly
-        void send() {
-            done.add("sent");
-        }
-    }
-
-    @Test
-    void jobOfAnotherSchedulerRunsOnThePrimaryOnly() {
-        ManualApplications.application(new ManualTime())
-                .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
-                .withBean(Invoices.class, Invoices::new)
-                .run(context -> {
-                    execute(context.getBean(Invoices.class));
-                    context.stop();
-                    execute(context.getBean(Invoices.class));
-                });
-
-        assertThat(done).containsExactly("sent");
-    }
-
-    private static void execute(Invoices invoices) {
-        // region quartz
-        try {
-            invoices.send();
-        } catch (NotPrimaryException e) {
-            // The primary makes this run.
-        }
-        // endregion
-    }
-
     @Test
     void pageShowsTestedCode() throws IOException {
         Matcher blocks = BLOCK.matcher(Files.readString(GUIDE) + Files.readString(DETAILS));
@@ -146,7 +79,7 @@ final class SpringGuideTest {
                     .isNotNull();
             assertThat(blocks.group(3)).isEqualTo(region(blocks.group(1), blocks.group(2)));
         }
-        assertThat(count).isEqualTo(6);
+        assertThat(count).isEqualTo(4);
     }
 
     private static String region(String file, String name) throws IOException {

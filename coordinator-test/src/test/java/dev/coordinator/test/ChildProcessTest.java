@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,6 +71,19 @@ final class ChildProcessTest {
         cluster.advance(ofSeconds(1));
 
         assertThat(b.isPrimary()).isTrue();
+    }
+
+    @Test
+    void aProcessThatIsLeftOverDelaysAShutdownOnlyForTheCloseTimeout() {
+        a.schedule("export", ofHours(1), () -> start("sleep", "600"));
+        cluster.advance(ofSeconds(1));
+        Instant begin = cluster.now();
+
+        a.close();
+
+        assertThat(cluster.now()).isBetween(begin.plusSeconds(10), begin.plusSeconds(12));
+        cluster.advance(ofSeconds(1));
+        assertThat(b.isPrimary()).as("the lease isn't released").isFalse();
     }
 
     private void assertLeaseIsHeldUntilTheProcessesEnd() {

@@ -148,11 +148,11 @@ final class JobMoveTest {
     }
 
     @Test
-    void nothingStartsWhileTheSchedulerIsNotOpen() {
+    void noJobStartsWhileTheSchedulerIsNotOpen() {
         JobScheduler.of(a).setOpen(false);
         a.schedule("tick", ofHours(1), ticks::incrementAndGet);
         cluster.advance(ofSeconds(5));
-        assertThat(JobScheduler.of(a).admit("poll", Optional.empty())).isEmpty();
+        JobScheduler.of(a).admit("poll", Optional.empty()).orElseThrow().end(Optional.empty());
         assertThat(ticks).hasValue(0);
 
         JobScheduler.of(a).setOpen(true);

@@ -19,13 +19,11 @@ public final class ClientTime {
         return BuilderMethods.get().time().apply(builder, time).closeAtExit(false);
     }
 
-    /** Returns the builder of a {@link Coordinator#standalone} client with this time, whose epochs begin at 1. */
+    /**
+     * Returns the builder of a {@link Coordinator#standalone} client with this time. Its epochs begin at the wall clock in
+     * microseconds, so that the fence of an earlier process accepts them.
+     */
     public static CoordinatorBuilder standaloneBuilder(Time time) {
-        return set(BuilderMethods.get().standalone().apply(1), time);
-    }
-
-    /** The same, but its epochs begin at the wall clock in microseconds, so that the fence of an earlier process accepts them. */
-    public static CoordinatorBuilder standaloneBuilderWithRisingEpochs(Time time) {
         long micros = Instant.EPOCH.until(time.instant(), ChronoUnit.MICROS);
         return set(BuilderMethods.get().standalone().apply(Math.max(1, micros)), time);
     }

@@ -33,7 +33,7 @@ public final class JobBatch {
 
     private final Map<String, String> checkpoints;
     private final SortedMap<String, String> changes = new TreeMap<>();
-    private final Term term;
+    private final PlanningPrimary primary;
     private final long now;
 
     /**
@@ -43,7 +43,7 @@ public final class JobBatch {
      * @param hasJobRoom whether the cluster uses version 11 of the rules or later. Until then the records take their room
      *     from the application, and only one that is alone in its pool lists its runs
      */
-    public record Term(String instance, long epoch, boolean mayBeOld, boolean hasJobRoom) {}
+    public record PlanningPrimary(String instance, long epoch, boolean mayBeOld, boolean hasJobRoom) {}
 
     /**
      * What a job does next.
@@ -58,9 +58,9 @@ public final class JobBatch {
             OptionalLong start, OptionalLong next, boolean recordsEnd, List<String> warnings, List<LostRuns> lost) {}
 
     /** @param stored all checkpoints of the pool, with each write that this primary has sent before */
-    public JobBatch(Map<String, String> stored, Term term, long now) {
+    public JobBatch(Map<String, String> stored, PlanningPrimary primary, long now) {
         this.checkpoints = new HashMap<>(stored);
-        this.term = term;
+        this.primary = primary;
         this.now = now;
     }
 
@@ -86,7 +86,7 @@ public final class JobBatch {
         if (stored.isEmpty()) {
             takeSharedTimes(job);
         } else if (stored.get().run().result() == RunResult.RUNNING
-                && stored.get().epoch() == term.epoch()) {
+                && stored.get().epoch() == primary.epoch()) {
             long due = stored.get().run().due();
             if (last.isEmpty() || last.get().due() != due) {
                 // The primary has never learnt of this start.
@@ -101,7 +101,7 @@ public final class JobBatch {
 
     /** Those times don't show whether they are from a backup, so none is used after a restore. */
     private void takeSharedTimes(JobDefinition job) {
-        if (checkpoints.containsKey(job.checkpoint()) || term.mayBeOld()) {
+        if (checkpoints.containsKey(job.checkpoint()) || primary.mayBeOld()) {
             return;
         }
         SharedTimes.find(job, textOf(JobNames.SHARED_TIMES)).ifPresent(entry -> {
@@ -113,8 +113,10 @@ public final class JobBatch {
     /** An interrupted run stays open, so that the planner reports or repeats it. */
     private boolean recordEnd(JobDefinition job, JobRecord started, EndedRun end) {
         boolean isFinished = end.result() != RunResult.INTERRUPTED;
-        JobRecord record = isFinished ? JobPlanner.finish(job, started, end.result() == RunResult.OK, now) : started;
-        store(job, record, historyOf(job).withEnd(end, term.instance(), now));
+        long roundedUp = now + 1; // A delay must not be short by the fraction of this second.
+        JobRecord record =
+                isFinished ? JobPlanner.finish(job, started, end.result() == RunResult.OK, roundedUp) : started;
+        store(job, record, historyOf(job).withEnd(end, primary.instance(), now));
         return isFinished;
     }
 
@@ -124,7 +126,7 @@ public final class JobBatch {
         PendingRequests requests = new PendingRequests(checkpoints, job.name());
         for (int steps = 0; steps < MAX_STEPS; steps++) {
             Optional<String> text = Optional.ofNullable(checkpoints.get(job.checkpoint()));
-            Optional<JobStep> step = JobPlanner.plan(job, text, requests, term.mayBeOld(), term.epoch(), now);
+            Optional<JobStep> step = JobPlanner.plan(job, text, requests, primary.mayBeOld(), primary.epoch(), now);
             if (step.isEmpty()) {
                 OptionalLong next = requests.paused()
                         ? OptionalLong.empty()
@@ -150,7 +152,7 @@ public final class JobBatch {
         PastRuns history = historyOf(job).withoutOpenRun();
         if (starts) {
             history = history.with(
-                    PastRun.open(step.record().run().due(), now, term.instance(), step.isRequested()), now);
+                    PastRun.open(step.record().run().due(), now, primary.instance(), step.isRequested()), now);
         }
         store(job, step.record(), history);
         step.followed().forEach(request -> set(request + job.name(), ""));
@@ -170,7 +172,7 @@ public final class JobBatch {
     }
 
     private boolean listsRuns(JobDefinition job) {
-        return term.hasJobRoom() || checkpoints.keySet().stream().allMatch(name -> name.endsWith("/" + job.name()));
+        return primary.hasJobRoom() || checkpoints.keySet().stream().allMatch(name -> name.endsWith("/" + job.name()));
     }
 
     private Optional<JobRecord> recordOf(JobDefinition job) {

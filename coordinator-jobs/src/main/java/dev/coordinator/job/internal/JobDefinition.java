@@ -12,25 +12,13 @@ import java.util.Locale;
  * @param catchUp how long after its due time a run may still start
  * @param repeatsInterrupted whether an interrupted run is started again; otherwise it is only reported
  * @param scheduleText the cron expression as the user wrote it, for operators; may be empty
- * @param attendedSince from this second on, only a busy scheduler has delayed runs, and Spring's rules for that apply: one
- *     run starts however late, and none for the other due times, or for those during a run
  */
 public record JobDefinition(
-        String name,
-        JobSchedule schedule,
-        Duration catchUp,
-        boolean repeatsInterrupted,
-        String scheduleText,
-        long attendedSince) {
+        String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted, String scheduleText) {
 
     public static final Duration DEFAULT_CATCH_UP = Duration.ofDays(1);
     public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
     public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
-
-    public JobDefinition(
-            String name, JobSchedule schedule, Duration catchUp, boolean repeatsInterrupted, String scheduleText) {
-        this(name, schedule, catchUp, repeatsInterrupted, scheduleText, Long.MAX_VALUE);
-    }
 
     /**
      * Returns a job with the default options, for a line as in a crontab that ends with its time zone.
@@ -63,8 +51,7 @@ public record JobDefinition(
      * @throws IllegalArgumentException if the time to catch up is invalid
      */
     public JobDefinition withOptions(Duration newCatchUp, boolean repeats) {
-        return new JobDefinition(
-                name, schedule, checkSeconds("time to catch up", newCatchUp), repeats, scheduleText, attendedSince);
+        return new JobDefinition(name, schedule, checkSeconds("time to catch up", newCatchUp), repeats, scheduleText);
     }
 
     private static Duration checkSeconds(String what, Duration time) {
@@ -80,17 +67,15 @@ public record JobDefinition(
         return switch (schedule) {
             case JobSchedule.LocalTimes times -> new AnnouncedSchedule(scheduleText, nameOf(times.zone()));
             case JobSchedule.FixedDelay fixed ->
-                new AnnouncedSchedule(fixed.delay().toSeconds() + "s after each run", "");
+                new AnnouncedSchedule(
+                        fixed.delay().toSeconds() + (fixed.isRate() ? "s after each due time" : "s after each run"),
+                        "");
         };
     }
 
     /** Hosts have many names for UTC. */
     private static String nameOf(ZoneId zone) {
         return zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
-    }
-
-    public JobDefinition withAttendedSince(long second) {
-        return new JobDefinition(name, schedule, catchUp, repeatsInterrupted, scheduleText, second);
     }
 
     /**

@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * <p>Invariants, whatever the clocks do: A due time starts only if it is not in {@link UsedTimes}, and is added with its
  * start; only an interrupted run is repeated. {@link JobRecord#next} passes a due time only if that is started or
- * counted as missed, lies within a pause, or has passed while the scheduler was busy: see {@link JobDefinition#attendedSince}.
+ * counted as missed, or lies within a pause.
  *
  * <p>The delay of a {@code fixedDelay} job begins again after a requested run. If the delay has passed during a pause,
  * the resume starts a run at once. A new job first runs after its {@code initialDelay}, which a restart doesn't begin
@@ -114,9 +114,6 @@ public final class JobPlanner {
     public static JobRecord finish(JobDefinition job, JobRecord started, boolean succeeded, long now) {
         LastRun run = started.run();
         JobRecord record = started.withRun(run.due(), succeeded ? RunResult.OK : RunResult.FAILED, run.repeats());
-        if (record.next() >= job.attendedSince() && record.next() <= now) {
-            return record.withNext(record.used().firstOpenAfter(now, job.schedule()));
-        }
         return afterRun(record, job.schedule(), now);
     }
 
@@ -136,8 +133,9 @@ public final class JobPlanner {
 
     /** A fixed delay begins when a run has ended, or when its interruption is noticed. */
     private static JobRecord afterRun(JobRecord record, JobSchedule schedule, long now) {
-        return schedule instanceof JobSchedule.FixedDelay
-                ? record.withNext(record.used().firstOpenAfter(now, schedule))
+        return schedule instanceof JobSchedule.FixedDelay fixed
+                ? record.withNext(record.used()
+                        .firstOpenAfter(fixed.isRate() ? record.run().due() : now, schedule))
                 : record;
     }
 
@@ -235,10 +233,7 @@ public final class JobPlanner {
         boolean isComplete = due > until;
         OptionalLong latest = isComplete ? OptionalLong.of(passed.getLast()) : latestInTime(used, until);
         boolean starts = !restored && latest.isPresent() && isInTime(latest.getAsLong());
-        int missed = (int) passed.stream()
-                .limit(passed.size() - (starts || !isComplete ? 1 : 0))
-                .filter(time -> restored || time < job.attendedSince())
-                .count();
+        int missed = passed.size() - (starts || !isComplete ? 1 : 0);
         if (missed > 0) {
             incidents.add(new LostRuns.MissedRuns(passed.getFirst(), passed.get(missed - 1), missed));
             reports.add(describeMissed(passed.subList(0, missed), isComplete)
@@ -261,7 +256,8 @@ public final class JobPlanner {
             long first = record.run().result() == RunResult.NONE
                     ? now + fixed.initialDelay().toSeconds()
                     : now;
-            next = Math.min(Math.max(next, first), record.next());
+            long latest = Math.max(next, first);
+            next = record.next() <= latest + 1 ? record.next() : latest; // The end of a run is rounded up.
         } else if (record.missed().at() > now) {
             next = latestInTime(record.used(), now).orElse(next); // That clock skipped it before its time.
         }
@@ -287,7 +283,7 @@ public final class JobPlanner {
     }
 
     private boolean isInTime(long due) {
-        return now - due <= job.catchUp().toSeconds() || due >= job.attendedSince();
+        return now - due <= job.catchUp().toSeconds();
     }
 
     private String describeMissed(List<Long> missed, boolean isComplete) {

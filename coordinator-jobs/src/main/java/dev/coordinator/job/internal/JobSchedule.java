@@ -16,8 +16,13 @@ public sealed interface JobSchedule extends DueTimes {
      * A run is due a fixed time after the end of the last one.
      *
      * @param initialDelay from the first record of the job to its first run
+     * @param isRate whether the delay begins at the due time of the last run instead
      */
-    record FixedDelay(Duration delay, Duration initialDelay) implements JobSchedule {
+    record FixedDelay(Duration delay, Duration initialDelay, boolean isRate) implements JobSchedule {
+
+        public FixedDelay(Duration delay, Duration initialDelay) {
+            this(delay, initialDelay, false);
+        }
 
         @Override
         public long after(long seconds) {

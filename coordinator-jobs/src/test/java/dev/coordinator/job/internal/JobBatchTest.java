@@ -206,7 +206,7 @@ final class JobBatchTest {
     }
 
     private JobBatch batch(long now) {
-        return new JobBatch(stored, new JobBatch.Term("a", epoch, false, hasJobRoom), now);
+        return new JobBatch(stored, new JobBatch.PlanningPrimary("a", epoch, false, hasJobRoom), now);
     }
 
     private void commit(JobBatch batch) {

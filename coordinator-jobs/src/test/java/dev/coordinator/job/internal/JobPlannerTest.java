@@ -71,22 +71,11 @@ final class JobPlannerTest {
     }
 
     @Test
-    void onlyTimesBeforeTheJobWasAttendedAreMissed() {
-        job = job(every(HOUR), 60, false).withAttendedSince(START + HOUR + 1);
-        runAt(START);
-        assertThat(runAt(START + 3 * HOUR + 600)).containsExactly(START + 3 * HOUR);
-        assertThat(reports).containsExactly("missed the run for 2024-10-04T01:00:00Z");
-    }
-
-    @Test
-    void timesDuringAnAttendedRunAreLeftOut() {
+    void timeDuringARunStaysDue() {
         runAt(START);
         startAt(START + HOUR);
         long end = START + 3 * HOUR + 5;
 
-        assertThat(JobPlanner.finish(job.withAttendedSince(START), record(), true, end)
-                        .next())
-                .isEqualTo(START + 4 * HOUR);
         assertThat(JobPlanner.finish(job, record(), true, end).next()).isEqualTo(START + 2 * HOUR);
     }
 

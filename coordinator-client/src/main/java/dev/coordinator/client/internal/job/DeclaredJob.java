@@ -10,7 +10,8 @@ import java.util.concurrent.Executor;
  * Job for a {@link JobScheduler}.
  *
  * @param executor runs each start; empty: a new thread does. If it rejects a start, that is taken back and tried again
- *     after a second. If it delays one, that is taken back as soon as no run is admitted
+ *     after a second. If it delays one, that is taken back as soon as no run is admitted. With an executor, the
+ *     caller logs the failures
  * @param body finds its run in {@link dev.coordinator.client.JobRun#current()}. If it returns a future, the run ends with
  *     that
  */

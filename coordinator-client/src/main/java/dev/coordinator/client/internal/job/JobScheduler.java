@@ -2,10 +2,12 @@ package dev.coordinator.client.internal.job;
 
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.ElectionVeto;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Scheduler of a membership, which follows {@code docs/reference/job-protocol.md}. It also admits other guarded calls, by the
@@ -44,12 +46,18 @@ public interface JobScheduler {
     /** Begins a guarded call on this thread, which has no record; empty if no run is admitted now. */
     Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit);
 
-    /** While the scheduler isn't open, no job starts and no call is admitted. It is open at first. */
+    /** While the scheduler isn't open, no job starts. Calls are still admitted. It is open at first. */
     void setOpen(boolean isOpen);
 
     /** Completes when the runs and calls that are in progress now have ended. */
     CompletableFuture<Void> runsEnded();
 
-    /** Replaces the parts that a primary reports beside its failing jobs, so that it gives way. */
+    /** Replaces the parts that are reported beside the failing jobs. A primary gives way for them, to a standby that has none. */
     void setBrokenParts(List<BrokenPart> parts);
+
+    /** Lets each term begin by deleting the records whose job names match, unless such a job has been added. */
+    void deleteUnusedRecords(Predicate<String> jobNames);
+
+    /** Sets this veto while a run ignores the interrupt of its time limit, so that its lease expires. */
+    void vetoWhileARunHangs(ElectionVeto veto);
 }

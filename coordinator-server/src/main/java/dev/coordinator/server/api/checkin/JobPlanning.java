@@ -63,7 +63,7 @@ record JobPlanning(StateReader state, Time time) {
         boolean hasJobRoom = rules.isAtLeast(RulesVersion.V11);
         JobBatch batch = new JobBatch(
                 stored.values(),
-                new JobBatch.Term(request.getInstanceId(), asked.getEpoch(), stored.mayBeOld(), hasJobRoom),
+                new JobBatch.PlanningPrimary(request.getInstanceId(), asked.getEpoch(), stored.mayBeOld(), hasJobRoom),
                 asked.hasNow() ? asked.getNow().getSeconds() : time.instant().getEpochSecond());
         JobPlan.Builder plan = JobPlan.newBuilder();
         if (asked.getReadRecords()) {
