@@ -49,7 +49,7 @@ public class Shop {
             case "restart" -> restart();
             case "slow-listener" -> run(SlowListener.class);
             case "endless-listener" -> run(EndlessListener.class);
-            case "endless-loop" -> endlessLoop();
+            case "endless-loop" -> run(Drain.class, Step.class);
             default -> throw new IllegalArgumentException(args[0]);
         }
         event("closed");
@@ -287,11 +287,6 @@ public class Shop {
         }
     }
 
-    private static void endlessLoop() throws InterruptedException {
-        System.setProperty("coordinator.stop-timeout", "1m");
-        run(Drain.class, Step.class);
-    }
-
     static class Drain {
 
         @Autowired
@@ -303,7 +298,7 @@ public class Shop {
         @PrimaryOnly
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
         void drain() {
-            membership.unelectable("maintenance");
+            membership.release();
             for (int i = 0; i < 60; i++) {
                 step.take();
             }

@@ -50,10 +50,12 @@ public class Billing {
                         Billing.class, Transactions.class, way, CoordinatorAutoConfiguration.class)
                 .web(WebApplicationType.NONE)
                 .properties("coordinator.pool=" + args[1], "coordinator.endpoints=" + args[2])
-                .properties("coordinator.instance-id=a", "coordinator.stop-timeout=1s");
+                .properties("coordinator.instance-id=a");
         List<String> variants = List.of(args).subList(3, args.length);
         if (variants.contains("rarely")) {
             application.properties("delay=86400000", "cron=@yearly");
+        } else if (variants.contains("limited")) {
+            application.properties("limit=1s");
         } else if (variants.contains("self-call")) {
             application.sources(SelfCall.class);
         } else if (variants.contains("async-listener")) {
@@ -135,7 +137,7 @@ public class Billing {
 
     static class Call extends Job {
 
-        @PrimaryOnly
+        @PrimaryOnly(maxDuration = "${limit:}")
         void send(Epoch epoch) {
             run(epoch);
         }
@@ -144,7 +146,7 @@ public class Billing {
     static class Periodic extends Job {
 
         @Scheduled(fixedDelayString = "${delay:500}")
-        @PrimaryOnly
+        @PrimaryOnly(maxDuration = "${limit:}")
         void send(Epoch epoch) {
             run(epoch);
         }
@@ -153,7 +155,7 @@ public class Billing {
     static class Cron extends Job {
 
         @Scheduled(cron = "${cron:* * * * * *}")
-        @PrimaryOnly
+        @PrimaryOnly(maxDuration = "${limit:}")
         void send(Epoch epoch) {
             run(epoch);
         }

@@ -31,15 +31,20 @@ final class SpringColumns {
 
     private static final String TICK = "its caller is the scheduler";
 
+    private static final WorkTrial SHUTDOWN = WorkTrial.of(
+                    "a shutdown lets the run finish, and the lease moves then",
+                    SpringColumns::shutdown,
+                    RUNNING_WORK_KEEPS_THE_LEASE)
+            .slow();
+
     private static final WorkTrial INTERRUPTED_RUN = WorkTrial.of(
-                    "after a shutdown's interrupt nothing commits, and the lease moves when the run's part has ended",
+                    "the transaction of an interrupted run doesn't commit",
                     SpringColumns::interruptedRun,
-                    RUNNING_WORK_KEEPS_THE_LEASE,
                     INTERRUPTED_JOB_IS_UNFINISHED)
             .slow();
 
     private static final WorkTrial FAILING_JOB = WorkTrial.of(
-                    "the lease stays after the first failed runs, and moves as planned if they continue",
+                    "the lease moves as planned if the runs keep failing",
                     SpringColumns::failingJob,
                     FAILED_WORK_FAILS_ITS_TERM,
                     FAILING_JOB_GIVES_WAY,
@@ -106,7 +111,8 @@ final class SpringColumns {
     }
 
     private static WorkColumn method(String title, String way) {
-        return WorkColumn.of(title, new Billing(), way).with(INTERRUPTED_RUN, refusal("self-call", "calls it on this"));
+        return WorkColumn.of(title, new Billing(), way)
+                .with(SHUTDOWN, INTERRUPTED_RUN, refusal("self-call", "calls it on this"));
     }
 
     private static WorkTrial refusal(String fault, String message) {
@@ -121,14 +127,20 @@ final class SpringColumns {
                 .slow();
     }
 
-    private static void interruptedRun(WorkStage stage) throws Exception {
+    private static void shutdown(WorkStage stage) throws Exception {
         stage.startAsPrimary();
         stage.tell("close");
-        stage.awaitEvent("rolled back");
+        stage.awaitEvent("asked");
         stage.assertRivalWaits();
         stage.tell("finish");
         stage.awaitRival();
-        assertThat(stage.events()).contains("finished").doesNotContain("committed");
+        assertThat(stage.events()).contains("finished", "committed").doesNotContain("interrupted");
+    }
+
+    private static void interruptedRun(WorkStage stage) throws Exception {
+        stage.start("limited");
+        stage.awaitEvent("rolled back");
+        assertThat(stage.events()).contains("interrupted").doesNotContain("committed");
     }
 
     private static void failingJob(WorkStage stage) throws Exception {
@@ -137,7 +149,6 @@ final class SpringColumns {
         await("three failed runs")
                 .until(() ->
                         stage.events().stream().filter("rolled back"::equals).count() >= 3);
-        stage.assertRivalWaits();
         stage.awaitRival();
         assertThat(stage.grantToRival().get("planned").getAsBoolean()).isTrue();
         assertThat(stage.output()).contains(PASSWORD);
