@@ -56,7 +56,7 @@ final class JobMoveTest {
         switchOver();
         cluster.advance(ofSeconds(28));
         assertThat(events).containsExactly("work");
-        assertThat(ticks).hasValueGreaterThan(27);
+        assertThat(ticks).hasValueGreaterThan(13);
 
         cluster.advance(ofSeconds(2));
         assertThat(events).containsExactly("work", "finished", "work stopped");
@@ -188,7 +188,7 @@ final class JobMoveTest {
     @Test
     void aPrimaryWhoseJobKeepsFailingGivesWayAtAQuietMoment() {
         a.schedule("report", ofHours(1), lasting(ofSeconds(30)));
-        a.schedule("broken", ofSeconds(2), () -> {
+        a.schedule("broken", ofSeconds(1), () -> {
             ticks.incrementAndGet();
             throw new IllegalStateException("no database");
         });

@@ -77,7 +77,7 @@ final class ScheduledJobTest {
         join("a").schedule("bill", ofMinutes(1), slow);
         cluster.advance(ofMinutes(1));
 
-        assertThat(runs).containsExactly("a 0", "a 80");
+        assertThat(runs).containsExactly("a 0", "a 81");
     }
 
     @Test

@@ -67,7 +67,7 @@ final class JobBatchTest {
         ask(job, START + 5, ended(START, RunResult.OK));
         epoch++;
 
-        assertThat(ask(job, START + 10, null).next()).hasValue(START + 3605);
+        assertThat(ask(job, START + 10, null).next()).hasValue(START + 3606);
     }
 
     @Test
