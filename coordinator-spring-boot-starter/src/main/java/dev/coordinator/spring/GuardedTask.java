@@ -91,7 +91,9 @@ final class GuardedTask extends ScheduledMethodRunnable {
     private void submit(Runnable start, Task listed) {
         TaskScheduler scheduler = Objects.requireNonNull(registrar.getScheduler(), "Spring has no scheduler yet");
         nextStart.set(start);
-        var _ = scheduler.schedule(listed.getRunnable(), scheduler.getClock().instant());
+        // With a trigger, because OpenTelemetry makes no span for a task that is scheduled for an instant.
+        Instant now = scheduler.getClock().instant();
+        var _ = scheduler.schedule(listed.getRunnable(), past -> past.lastScheduledExecution() == null ? now : null);
     }
 
     @Override
