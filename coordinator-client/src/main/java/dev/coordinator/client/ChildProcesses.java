@@ -33,8 +33,8 @@ final class ChildProcesses {
     private final Set<ProcessHandle> processes = ConcurrentHashMap.newKeySet();
 
     /** Begins to watch the work on this thread. */
-    Watch watch() {
-        return new Watch();
+    ChildWatch watch() {
+        return new ChildWatch();
     }
 
     boolean isEmpty() {
@@ -77,7 +77,7 @@ final class ChildProcesses {
     }
 
     /** Watch on one run of a task or a job. */
-    final class Watch {
+    final class ChildWatch {
 
         private final Optional<Path> list = childrenOfThisThread();
         private final List<String> earlier = listed().toList();

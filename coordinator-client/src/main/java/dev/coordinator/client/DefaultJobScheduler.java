@@ -49,7 +49,7 @@ final class DefaultJobScheduler implements JobScheduler {
     private boolean hasNewDeclarations;
     private boolean hasEnded;
 
-    private volatile List<BrokenPart> otherBrokenParts = List.of();
+    private volatile List<FailedPart> otherBrokenParts = List.of();
     private volatile Predicate<String> deletableJobs = _ -> false;
     private volatile ElectionVeto hangVeto = _ -> {};
     private Optional<String> reportedHang = Optional.empty();
@@ -58,7 +58,7 @@ final class DefaultJobScheduler implements JobScheduler {
     private long requestsSeq;
     private long requestsNanos;
     private String reportedAwaitedJob = "";
-    private List<BrokenPart> reportedParts = List.of();
+    private List<FailedPart> reportedParts = List.of();
 
     DefaultJobScheduler(JobContext context, WorkReporter reporter) {
         this.context = context;
@@ -101,7 +101,7 @@ final class DefaultJobScheduler implements JobScheduler {
 
     @Override
     public Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit) {
-        Run.Subject call = new Run.Subject(name, OptionalLong.empty(), timeLimit);
+        Run.RunSubject call = new Run.RunSubject(name, OptionalLong.empty(), timeLimit);
         return gate.admitted().flatMap(epoch -> gate.begin(epoch, call));
     }
 
@@ -116,7 +116,7 @@ final class DefaultJobScheduler implements JobScheduler {
     }
 
     @Override
-    public void setBrokenParts(List<BrokenPart> parts) {
+    public void setBrokenParts(List<FailedPart> parts) {
         otherBrokenParts = List.copyOf(parts);
         context.wake().run();
     }
@@ -221,7 +221,7 @@ final class DefaultJobScheduler implements JobScheduler {
     }
 
     private void reportBrokenParts() {
-        List<BrokenPart> parts = Stream.concat(
+        List<FailedPart> parts = Stream.concat(
                         otherBrokenParts.stream(), term.stream().flatMap(current -> current.brokenParts().stream()))
                 .limit(MAX_FAILING_PARTS)
                 .toList();
@@ -233,7 +233,7 @@ final class DefaultJobScheduler implements JobScheduler {
         }
     }
 
-    private static FailingPart describe(BrokenPart part) {
+    private static FailingPart describe(FailedPart part) {
         String name = JobReportLimits.firstOf(part.name(), MAX_NAME);
         FailingPart.Builder message =
                 FailingPart.newBuilder().setReason(JobReportLimits.firstOf(part.reason(), MAX_REASON));

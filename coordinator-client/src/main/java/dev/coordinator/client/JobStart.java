@@ -19,15 +19,15 @@ final class JobStart {
 
     private static final BackgroundLog LOG = new BackgroundLog(JobStart.class);
 
-    sealed interface Progress {
+    sealed interface StartProgress {
 
         /** It waits for its thread, or runs. */
-        record Open() implements Progress {}
+        record Open() implements StartProgress {}
 
         /** It will never run. */
-        record Cancelled() implements Progress {}
+        record Cancelled() implements StartProgress {}
 
-        record Ended(Run run) implements Progress {}
+        record RunEnded(Run run) implements StartProgress {}
     }
 
     private final DeclaredJob job;
@@ -35,7 +35,7 @@ final class JobStart {
     private final long due;
     private final JobContext context;
     private final AtomicBoolean isDecided = new AtomicBoolean();
-    private volatile Progress progress = new Progress.Open();
+    private volatile StartProgress progress = new StartProgress.Open();
 
     JobStart(DeclaredJob job, Epoch epoch, long due, JobContext context) {
         this.job = job;
@@ -48,7 +48,7 @@ final class JobStart {
         return due;
     }
 
-    Progress progress() {
+    StartProgress progress() {
         return progress;
     }
 
@@ -79,15 +79,15 @@ final class JobStart {
     /** Does nothing if the run has begun. */
     void cancel() {
         if (isDecided.compareAndSet(false, true)) {
-            reach(new Progress.Cancelled());
+            reach(new StartProgress.Cancelled());
         }
     }
 
     private void begin() {
         if (isDecided.compareAndSet(false, true)) {
             context.gate()
-                    .begin(epoch, new Run.Subject(job.name(), OptionalLong.of(due), job.timeLimit()))
-                    .ifPresentOrElse(this::perform, () -> reach(new Progress.Cancelled()));
+                    .begin(epoch, new Run.RunSubject(job.name(), OptionalLong.of(due), job.timeLimit()))
+                    .ifPresentOrElse(this::perform, () -> reach(new StartProgress.Cancelled()));
         }
     }
 
@@ -123,10 +123,10 @@ final class JobStart {
                         "%s epoch=%s the run of the job %s for %s has failed"
                                 .formatted(context.instance(), epoch, job.name(), Instant.ofEpochSecond(due)),
                         failure));
-        reach(new Progress.Ended(run));
+        reach(new StartProgress.RunEnded(run));
     }
 
-    private void reach(Progress next) {
+    private void reach(StartProgress next) {
         progress = next;
         context.wake().run();
     }

@@ -3,7 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobIncidents;
-import dev.coordinator.client.internal.job.JobScheduler.BrokenPart;
+import dev.coordinator.client.internal.job.JobScheduler.FailedPart;
 import dev.coordinator.job.internal.EndedRun;
 import dev.coordinator.job.internal.JobBatch.JobDecision;
 import dev.coordinator.job.internal.JobRecord.RunResult;
@@ -106,13 +106,13 @@ final class JobState {
                 open.cancel();
             }
             switch (open.progress()) {
-                case JobStart.Progress.Open _ -> {}
-                case JobStart.Progress.Cancelled _ -> {
+                case JobStart.StartProgress.Open _ -> {}
+                case JobStart.StartProgress.Cancelled _ -> {
                     start = Optional.empty();
                     mustUndo = !undo.isEmpty();
                     next = now + 1;
                 }
-                case JobStart.Progress.Ended(Run run) -> {
+                case JobStart.StartProgress.RunEnded(Run run) -> {
                     start = Optional.empty();
                     ended(run, open.due(), context);
                 }
@@ -167,9 +167,9 @@ final class JobState {
         return isRemoved && !hasStart() && !needsWrite();
     }
 
-    Optional<BrokenPart> asBrokenPart() {
+    Optional<FailedPart> asBrokenPart() {
         return failuresInARow == FAILURES_TO_GIVE_WAY
-                ? Optional.of(new BrokenPart(job.name(), true, latestFailure))
+                ? Optional.of(new FailedPart(job.name(), true, latestFailure))
                 : Optional.empty();
     }
 }

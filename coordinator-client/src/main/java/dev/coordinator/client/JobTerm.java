@@ -4,7 +4,7 @@ import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.MembershipSnapshot.EpochCheckpoints;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobIncidents;
-import dev.coordinator.client.internal.job.JobScheduler.BrokenPart;
+import dev.coordinator.client.internal.job.JobScheduler.FailedPart;
 import dev.coordinator.job.internal.JobBatch;
 import dev.coordinator.job.internal.JobBatch.JobDecision;
 import dev.coordinator.job.internal.JobDefinition;
@@ -52,13 +52,13 @@ final class JobTerm {
     private final JobRecords records = new JobRecords();
     private final Map<String, JobState> jobs = new LinkedHashMap<>();
 
-    private Optional<Request> request = Optional.empty();
+    private Optional<RecordRequest> request = Optional.empty();
     private Optional<Problem> problem = Optional.empty();
     private boolean hasDeletedUnusedRecords;
     private long now;
 
     /** A write or a read, and what follows from its confirmation. */
-    private record Request(PendingWrite write, Runnable onConfirmed) {}
+    private record RecordRequest(PendingWrite write, Runnable onConfirmed) {}
 
     /** Why the latest request has failed. */
     private record Problem(String text, long sinceNanos, boolean needsUpgrade) {}
@@ -98,7 +98,7 @@ final class JobTerm {
         }
         long before = now;
         now = context.time().instant().getEpochSecond();
-        Optional<Request> confirmed = takeConfirmed();
+        Optional<RecordRequest> confirmed = takeConfirmed();
         records.follow(checkpoints, context.channel().requests().requests().getRevision());
         confirmed.ifPresent(done -> done.onConfirmed().run());
         if (records.takeChange() || now < before) {
@@ -115,11 +115,11 @@ final class JobTerm {
         }
     }
 
-    private Optional<Request> takeConfirmed() {
+    private Optional<RecordRequest> takeConfirmed() {
         if (request.isEmpty() || !request.get().write().result().isDone()) {
             return Optional.empty();
         }
-        Request ended = request.get();
+        RecordRequest ended = request.get();
         request = Optional.empty();
         CompletableFuture<Void> result = ended.write().result();
         if (result.isCompletedExceptionally()) {
@@ -279,7 +279,7 @@ final class JobTerm {
     }
 
     private void send(PendingWrite write, Runnable onConfirmed) {
-        request = Optional.of(new Request(write, onConfirmed));
+        request = Optional.of(new RecordRequest(write, onConfirmed));
         context.writes().accept(write);
     }
 
@@ -298,10 +298,10 @@ final class JobTerm {
     }
 
     /** Records that have no room count too: no job may run until an operator acts. */
-    List<BrokenPart> brokenParts() {
+    List<FailedPart> brokenParts() {
         return Stream.concat(
                         problem.filter(Problem::needsUpgrade).stream()
-                                .map(lack -> new BrokenPart("job records", false, lack.text())),
+                                .map(lack -> new FailedPart("job records", false, lack.text())),
                         jobs.values().stream().flatMap(state -> state.asBrokenPart().stream()))
                 .toList();
     }

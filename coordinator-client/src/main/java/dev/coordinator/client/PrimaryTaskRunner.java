@@ -34,7 +34,7 @@ final class PrimaryTaskRunner implements Registration {
     private Optional<Epoch> latest = Optional.empty();
     private Optional<Epoch> interrupted = Optional.empty();
     private Optional<Thread> running = Optional.empty();
-    private Optional<ChildProcesses.Watch> watch = Optional.empty();
+    private Optional<ChildProcesses.ChildWatch> watch = Optional.empty();
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
     /** Whether the latest run was asked to stop. */
     private boolean asked;
@@ -127,7 +127,7 @@ final class PrimaryTaskRunner implements Registration {
     }
 
     private void interruptTask() {
-        watch.ifPresent(ChildProcesses.Watch::beforeInterrupt);
+        watch.ifPresent(ChildProcesses.ChildWatch::beforeInterrupt);
         running.ifPresent(Thread::interrupt);
     }
 
@@ -136,7 +136,7 @@ final class PrimaryTaskRunner implements Registration {
     }
 
     private synchronized void endWatch() {
-        watch.ifPresent(ChildProcesses.Watch::collect);
+        watch.ifPresent(ChildProcesses.ChildWatch::collect);
         watch = Optional.empty();
     }
 

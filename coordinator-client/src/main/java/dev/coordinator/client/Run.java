@@ -27,12 +27,12 @@ final class Run implements GuardedRun {
     }
 
     /** @param due in seconds; empty for a call that has no record */
-    record Subject(String name, OptionalLong due, Optional<Duration> timeLimit) {}
+    record RunSubject(String name, OptionalLong due, Optional<Duration> timeLimit) {}
 
-    private final Subject subject;
+    private final RunSubject subject;
     private final Epoch epoch;
     private final long beginNanos;
-    private final ChildProcesses.Watch children;
+    private final ChildProcesses.ChildWatch children;
     private final Consumer<Run> onEnd;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -42,7 +42,7 @@ final class Run implements GuardedRun {
     private volatile boolean isPlatformShuttingDown;
     private boolean isEnding;
 
-    Run(Subject subject, Epoch epoch, long beginNanos, ChildProcesses.Watch children, Consumer<Run> onEnd) {
+    Run(RunSubject subject, Epoch epoch, long beginNanos, ChildProcesses.ChildWatch children, Consumer<Run> onEnd) {
         this.subject = subject;
         this.epoch = epoch;
         this.beginNanos = beginNanos;
@@ -50,7 +50,7 @@ final class Run implements GuardedRun {
         this.onEnd = onEnd;
     }
 
-    Subject subject() {
+    RunSubject subject() {
         return subject;
     }
 

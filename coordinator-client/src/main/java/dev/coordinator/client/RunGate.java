@@ -71,8 +71,8 @@ final class RunGate {
     }
 
     /** Begins a run on this thread, if this epoch admits it. */
-    Optional<Run> begin(Epoch epoch, Run.Subject subject) {
-        ChildProcesses.Watch watch = children.watch();
+    Optional<Run> begin(Epoch epoch, Run.RunSubject subject) {
+        ChildProcesses.ChildWatch watch = children.watch();
         synchronized (this) {
             Optional<Epoch> admitted = subject.due().isPresent() ? admittedForJobs() : admitted();
             if (admitted.filter(epoch::equals).isEmpty()) {
@@ -159,7 +159,7 @@ final class RunGate {
         if (run.timeLeft(time.nanoTime()).filter(left -> !left.isPositive()).isPresent()) {
             return Optional.of(Interruption.TIME_LIMIT);
         }
-        Run.Subject subject = run.subject();
+        Run.RunSubject subject = run.subject();
         boolean isStopped = requests.getStopsList().stream()
                 .anyMatch(stop -> stop.getJob().equals(subject.name())
                         && subject.due().equals(OptionalLong.of(stop.getDue().getSeconds())));

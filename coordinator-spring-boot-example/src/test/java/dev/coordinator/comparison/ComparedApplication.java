@@ -1,6 +1,7 @@
 package dev.coordinator.comparison;
 
 import dev.coordinator.spring.PrimaryOnly;
+import dev.coordinator.time.Time;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.GeneratedValue;
@@ -42,7 +43,7 @@ public class ComparedApplication {
     Job bills(JobRepository records, PlatformTransactionManager transactions, EntityManager entities) {
         Tasklet bill = (step, _) -> {
             entities.persist(new Event("bill"));
-            Thread.sleep(Duration.ofSeconds(1));
+            Time.system().sleep(Duration.ofSeconds(1));
             return RepeatStatus.continueIf(step.getStepExecution().getCommitCount() + 1 < BILLS);
         };
         return new JobBuilder("bills", records)

@@ -1,6 +1,6 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.internal.job.JobScheduler.BrokenPart;
+import dev.coordinator.client.internal.job.JobScheduler.FailedPart;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,13 +19,13 @@ final class FailingParts {
 
     private record Streak(long runs, long firstNanos) {}
 
-    private final Consumer<List<BrokenPart>> cluster;
+    private final Consumer<List<FailedPart>> cluster;
     private final Time time;
     private final Map<String, Streak> streaks = new HashMap<>();
-    private final Map<String, BrokenPart> pollers = new TreeMap<>();
+    private final Map<String, FailedPart> pollers = new TreeMap<>();
     private Optional<String> healthProblem = Optional.empty();
 
-    FailingParts(Consumer<List<BrokenPart>> cluster, Time time) {
+    FailingParts(Consumer<List<FailedPart>> cluster, Time time) {
         this.cluster = cluster;
         this.time = time;
     }
@@ -35,7 +35,7 @@ final class FailingParts {
         Streak streak = streaks.merge(
                 poller, new Streak(1, time.nanoTime()), (old, _) -> new Streak(old.runs() + 1, old.firstNanos()));
         if (streak.runs() >= MIN_RUNS && time.since(streak.firstNanos()).compareTo(MIN_TIME) >= 0) {
-            pollers.put(poller, new BrokenPart(poller, true, error.getClass().getName()));
+            pollers.put(poller, new FailedPart(poller, true, error.getClass().getName()));
             report();
         }
     }
@@ -60,8 +60,8 @@ final class FailingParts {
     }
 
     private void report() {
-        List<BrokenPart> parts = new ArrayList<>(pollers.values());
-        healthProblem.ifPresent(problem -> parts.addFirst(new BrokenPart("health", false, problem)));
+        List<FailedPart> parts = new ArrayList<>(pollers.values());
+        healthProblem.ifPresent(problem -> parts.addFirst(new FailedPart("health", false, problem)));
         cluster.accept(parts);
     }
 }

@@ -35,7 +35,7 @@ final class SimulatedProcess implements EventLoop, Network {
     private final Coordinator client;
     private final Thread testThread = Thread.currentThread();
     private final List<TaskThread> taskThreads = new CopyOnWriteArrayList<>();
-    private List<Job> postponed = new ArrayList<>();
+    private List<ProcessJob> postponed = new ArrayList<>();
     private boolean connected = true;
     private boolean frozen;
     private volatile boolean crashed;
@@ -50,7 +50,7 @@ final class SimulatedProcess implements EventLoop, Network {
         this.client = SimulatedClient.connect(new SimulationContext(
                 new ProcessTime(),
                 this,
-                job -> add(Duration.ZERO, new Job(job)),
+                job -> add(Duration.ZERO, new ProcessJob(job)),
                 task -> register(new TaskThread(task, realTime)),
                 job -> register(TaskThread.ofJob(job, realTime)),
                 this,
@@ -59,11 +59,11 @@ final class SimulatedProcess implements EventLoop, Network {
     }
 
     /** Job of this process, which can be cancelled. */
-    private static final class Job extends CompletableFuture<Void> {
+    private static final class ProcessJob extends CompletableFuture<Void> {
 
         private final Runnable action;
 
-        Job(Runnable action) {
+        ProcessJob(Runnable action) {
             this.action = action;
         }
     }
@@ -110,7 +110,7 @@ final class SimulatedProcess implements EventLoop, Network {
 
     void wake() {
         frozen = false;
-        List<Job> late = postponed;
+        List<ProcessJob> late = postponed;
         postponed = new ArrayList<>();
         late.forEach(job -> add(Duration.ZERO, job));
     }
@@ -153,7 +153,7 @@ final class SimulatedProcess implements EventLoop, Network {
 
     @Override
     public Future<?> schedule(Duration delay, Runnable job) {
-        Job scheduled = new Job(() -> {
+        ProcessJob scheduled = new ProcessJob(() -> {
             if (!shutdown) {
                 job.run();
             }
@@ -204,11 +204,11 @@ final class SimulatedProcess implements EventLoop, Network {
         return true;
     }
 
-    private void add(Duration delay, Job job) {
+    private void add(Duration delay, ProcessJob job) {
         time.add(delay, () -> run(job));
     }
 
-    private void run(Job job) {
+    private void run(ProcessJob job) {
         if (frozen && !crashed) {
             postponed.add(job);
         } else if (!crashed && !job.isCancelled()) {
@@ -319,7 +319,7 @@ final class SimulatedProcess implements EventLoop, Network {
         }
 
         private void deliver(Runnable response) {
-            transmit(() -> run(new Job(() -> {
+            transmit(() -> run(new ProcessJob(() -> {
                 if (!cancelled) {
                     response.run();
                 }

@@ -25,7 +25,7 @@ public interface JobScheduler {
      *
      * @param reason all readers of the pool see it
      */
-    record BrokenPart(String name, boolean isJob, String reason) {}
+    record FailedPart(String name, boolean isJob, String reason) {}
 
     /** Returns the scheduler of a membership. An application's own implementation has none. */
     static JobScheduler of(Membership membership) {
@@ -53,7 +53,7 @@ public interface JobScheduler {
     CompletableFuture<Void> runsEnded();
 
     /** Replaces the parts that are reported beside the failing jobs. A primary gives way for them, to a standby that has none. */
-    void setBrokenParts(List<BrokenPart> parts);
+    void setBrokenParts(List<FailedPart> parts);
 
     /** Lets each term begin by deleting the records whose job names match, unless such a job has been added. */
     void deleteUnusedRecords(Predicate<String> jobNames);
