@@ -187,8 +187,7 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
         CompletableFuture<Void> left = ((PlatformLeave) membership).leaveWithPlatform();
         waits.signal();
         if (isSimulated()) {
-            membership.close();
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.runAsync(membership::close, Runnable::run); // It fails for a frozen client.
         }
         // The client logs the end of the lease, but Java's own logging is off while the process ends.
         return left.thenRun(() -> LOG.info("left the pool " + name));

@@ -299,8 +299,13 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
         CompletableFuture<Void> ending = left;
         var _ = CompletableFuture.allOf(
                         all().stream().map(ApplicationMembership::leave).toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> ending.complete(null))
-                .thenRun(waits::signal);
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("can't leave a pool", failure);
+                    }
+                    ending.complete(null);
+                    waits.signal();
+                });
     }
 
     /** Spring may destroy the beans of a failed start without stopping them. */
