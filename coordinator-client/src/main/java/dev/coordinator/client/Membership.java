@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Membership of one instance in one pool: checks in with the cluster, and tells whether the instance is primary.
  *
  * <p>The primary runs two kinds of thing. <i>Work</i> runs until it is asked to stop: a task of {@link #whilePrimary}, or
- * what a {@link PrimaryListener} starts. A <i>job</i> has a {@linkplain #schedule(String, Schedule, Job) schedule}. For writes
+ * what a {@link PrimaryListener} starts. A <i>job</i> has a {@linkplain #schedule(String, Schedule, ScheduledJob) schedule}. For writes
  * to a database or another shared resource, send the {@link #fencingToken()} along and have the resource reject lower ones.
  *
  * <p>Thread-safe. Only {@link #writeCheckpoints}, {@link #waitForRole} and {@link #close()} block.
@@ -235,7 +235,7 @@ public interface Membership extends AutoCloseable {
      * @throws IllegalArgumentException if the name is invalid or taken
      * @throws IllegalStateException if this membership has 1,000 jobs, or has ended
      */
-    default Registration schedule(String name, Schedule when, Job job) {
+    default Registration schedule(String name, Schedule when, ScheduledJob job) {
         return schedule(name, when, () -> {
             job.run();
             return true;
@@ -243,7 +243,7 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Like {@link #schedule(String, Schedule, Job)}, for a job that returns a value. If that is a {@link
+     * Like {@link #schedule(String, Schedule, ScheduledJob)}, for a job that returns a value. If that is a {@link
      * java.util.concurrent.CompletionStage} or a {@link java.util.concurrent.Future}, the run ends when it has completed.
      * Nothing cancels it, so it must ask {@link JobRun#isInterrupted()}.
      *
@@ -253,8 +253,8 @@ public interface Membership extends AutoCloseable {
         throw new UnsupportedOperationException("this membership can't run jobs");
     }
 
-    /** Schedules a job by {@link Schedule#cron}, as {@link #schedule(String, Schedule, Job)} does. */
-    default Registration schedule(String name, String cron, Job job) {
+    /** Schedules a job by {@link Schedule#cron}, as {@link #schedule(String, Schedule, ScheduledJob)} does. */
+    default Registration schedule(String name, String cron, ScheduledJob job) {
         return schedule(name, Schedule.cron(cron), job);
     }
 
@@ -263,8 +263,8 @@ public interface Membership extends AutoCloseable {
         return schedule(name, Schedule.cron(cron), job);
     }
 
-    /** Schedules a job by {@link Schedule#delay}, as {@link #schedule(String, Schedule, Job)} does. */
-    default Registration schedule(String name, Duration delay, Job job) {
+    /** Schedules a job by {@link Schedule#delay}, as {@link #schedule(String, Schedule, ScheduledJob)} does. */
+    default Registration schedule(String name, Duration delay, ScheduledJob job) {
         return schedule(name, Schedule.delay(delay), job);
     }
 

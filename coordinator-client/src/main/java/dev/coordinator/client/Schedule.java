@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Schedule of a job with its options, for {@link Membership#schedule(String, Schedule, Job)}.
+ * Schedule of a job with its options, for {@link Membership#schedule(String, Schedule, ScheduledJob)}.
  *
  * <pre>{@code
  * Schedule.cron("0 3 * * * Europe/Berlin").catchUp(Duration.ofHours(2)).timeLimit(Duration.ofMinutes(30))

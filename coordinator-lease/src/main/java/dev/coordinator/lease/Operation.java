@@ -40,7 +40,7 @@ public sealed interface Operation {
      * @param to the next primary; empty: the instance that ranks best at that time
      * @param atWallMillis start by the wall clock of the leader, {@link ScheduledSwitchover#MAX_AHEAD_MILLIS} ahead at most
      */
-    record Schedule(Optional<InstanceId> to, long atWallMillis) implements Operation {}
+    record ScheduleSwitchover(Optional<InstanceId> to, long atWallMillis) implements Operation {}
 
     /** Cancels the scheduled switchover. */
     record Unschedule() implements Operation {}

@@ -46,7 +46,7 @@ final class OperationProcessor {
             case Operation.Resume _ -> resume();
             case Operation.Cordon cordon -> cordon(cordon);
             case Operation.Uncordon uncordon -> uncordon(uncordon);
-            case Operation.Schedule schedule -> schedule(schedule);
+            case Operation.ScheduleSwitchover schedule -> schedule(schedule);
             case Operation.Unschedule _ -> {
                 new SwitchoverSchedule(context, pool).cancel(requester);
                 yield accepted();
@@ -74,7 +74,7 @@ final class OperationProcessor {
             case Operation.Evict evict -> successorOfBarred(evict.instance(), pool, ranking);
             case Operation.Resume _, Operation.Uncordon _ -> pool.held().isEmpty() ? best : Optional.empty();
             case Operation.Pause _,
-                    Operation.Schedule _,
+                    Operation.ScheduleSwitchover _,
                     Operation.Unschedule _,
                     Operation.HoldJobs _,
                     Operation.StopRun _,
@@ -115,7 +115,7 @@ final class OperationProcessor {
         return accepted();
     }
 
-    private CommandResult schedule(Operation.Schedule schedule) {
+    private CommandResult schedule(Operation.ScheduleSwitchover schedule) {
         Optional<InstanceId> unknown =
                 schedule.to().filter(id -> pool.instance(id).isEmpty());
         return unknown.isPresent()

@@ -16,7 +16,7 @@ import java.util.Optional;
 record SwitchoverSchedule(ApplyContext context, Pool pool) {
 
     /** Replaces the scheduled switchover; returns the rejection, if any. Repeating a request has no effect. */
-    Optional<CommandResult> schedule(Operation.Schedule request, Requester requester) {
+    Optional<CommandResult> schedule(Operation.ScheduleSwitchover request, Requester requester) {
         long ahead = request.atWallMillis() - context.wallMillis();
         if (ahead <= 0 || ahead > ScheduledSwitchover.MAX_AHEAD_MILLIS) {
             return Optional.of(outOfRange(request.atWallMillis()));

@@ -112,7 +112,7 @@ final class DoubtRulesTest {
     @ValueSource(booleans = {false, true})
     void aScheduledSwitchoverToAHostThatWouldRefuseIsDropped(boolean namesTarget) {
         Optional<InstanceId> to = namesTarget ? Optional.of(new InstanceId("b")) : Optional.empty();
-        apply(new Command.Operate(POOL, new Operation.Schedule(to, 1_000), Requester.NONE));
+        apply(new Command.Operate(POOL, new Operation.ScheduleSwitchover(to, 1_000), Requester.NONE));
         checkIn("b", reportOf(ReportedJobs.ProblemKind.START_REFUSED), false);
 
         now += 2_000;

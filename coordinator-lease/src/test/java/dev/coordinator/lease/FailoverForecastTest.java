@@ -155,7 +155,7 @@ final class FailoverForecastTest {
     void scheduledSwitchoverThatWillBeTooLateIsPredictedToBeDropped() {
         a.checksIn().isPrimary(1);
         b.checksIn();
-        scenario.operates(new Operation.Schedule(Optional.of(b.id()), WALL + 60_000));
+        scenario.operates(new Operation.ScheduleSwitchover(Optional.of(b.id()), WALL + 60_000));
         scenario.machine.apply(new EntryTimestamp(new ClusterTime(10_000), WALL + 370_000), List.of(), change -> {});
 
         assertThat(predictions().get(0)).isEqualTo("50000 SWITCHOVER_DROPPED TOO_LATE");

@@ -209,8 +209,9 @@ final class RandomWalk {
             case 5 ->
                 new Operation.Failover(maybeAnInstance(), percent(30), percent(30) ? anyEpoch() : OptionalLong.empty());
             case 6, 7 -> new Operation.Evict(anyInstance(), percent(30) ? anyIncarnation() : Optional.empty());
-            case 8, 9 -> new Operation.Schedule(maybeAnInstance(), random.nextLong(0, 200_000));
-            case 10 -> percent(50) ? new Operation.Unschedule() : new Operation.Schedule(Optional.empty(), 1L << 40);
+            case 8, 9 -> new Operation.ScheduleSwitchover(maybeAnInstance(), random.nextLong(0, 200_000));
+            case 10 ->
+                percent(50) ? new Operation.Unschedule() : new Operation.ScheduleSwitchover(Optional.empty(), 1L << 40);
             case 11 -> percent(30) ? new Operation.Delete() : new Operation.Resume();
             default -> new Operation.Switchover(maybeAnInstance());
         };

@@ -128,6 +128,6 @@ final class ScheduledSwitchoverTest {
     }
 
     private ReceivedResponse schedule(Optional<InstanceId> to, long atMillis) {
-        return scenario.operates(new Operation.Schedule(to, WALL + atMillis));
+        return scenario.operates(new Operation.ScheduleSwitchover(to, WALL + atMillis));
     }
 }

@@ -1,8 +1,8 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.Job;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.PrimaryTask;
+import dev.coordinator.client.ScheduledJob;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -47,7 +47,7 @@ final class SelfCalls {
 
     /** Coordinator calls their methods only with the lease. */
     private static final List<Class<?>> CALLED_ON_PRIMARY =
-            List.of(PrimaryTask.class, Job.class, PrimaryListener.class, PrimaryLifecycle.class);
+            List.of(PrimaryTask.class, ScheduledJob.class, PrimaryListener.class, PrimaryLifecycle.class);
 
     /** The methods that each method calls on {@code this}, or turns into a lambda. A key is a name and a descriptor. */
     private final Map<String, Set<String>> callees = new LinkedHashMap<>();

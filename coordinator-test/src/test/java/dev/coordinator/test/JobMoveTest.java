@@ -6,10 +6,10 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.client.Job;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Schedule;
+import dev.coordinator.client.ScheduledJob;
 import dev.coordinator.client.internal.job.GuardedRun;
 import dev.coordinator.client.internal.job.JobScheduler;
 import dev.coordinator.lease.Operation;
@@ -271,7 +271,7 @@ final class JobMoveTest {
         cluster.operate("billing", new Operation.Switchover(Optional.empty()));
     }
 
-    private Job lasting(Duration duration) {
+    private ScheduledJob lasting(Duration duration) {
         return () -> {
             cluster.sleep(duration);
             events.add("finished");

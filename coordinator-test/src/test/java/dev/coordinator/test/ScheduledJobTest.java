@@ -7,12 +7,12 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.client.Job;
 import dev.coordinator.client.JobRun;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.Schedule;
+import dev.coordinator.client.ScheduledJob;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobScheduler;
 import dev.coordinator.job.internal.JobDefinition;
@@ -67,7 +67,7 @@ final class ScheduledJobTest {
 
     @Test
     void aDelayBeginsAtTheEndOfTheLastRunAndSurvivesARestart() {
-        Job slow = () -> {
+        ScheduledJob slow = () -> {
             note("a").run();
             cluster.sleep(ofSeconds(20));
         };
@@ -269,7 +269,7 @@ final class ScheduledJobTest {
         }
     }
 
-    private Job note(String who) {
+    private ScheduledJob note(String who) {
         return () -> runs.add(
                 who + " " + Duration.between(start, JobRun.current().due()).toSeconds());
     }

@@ -96,7 +96,7 @@ final class ScenarioOperation {
         if (tokenReader.accept("hands", "over")) {
             Optional<InstanceId> to = to(tokenReader);
             return tokenReader.accept("at")
-                    ? new Operation.Schedule(to, tokenReader.span("a time"))
+                    ? new Operation.ScheduleSwitchover(to, tokenReader.span("a time"))
                     : new Operation.Switchover(to, tokenReader.accept("interrupting", "jobs"));
         }
         if (tokenReader.accept("cancels")) {

@@ -45,9 +45,9 @@ interface OperatorAction {
                     (simulationContext, seededRandom) -> new Operation.Uncordon(one(simulationContext, seededRandom))),
             operation(
                     (simulationContext, seededRandom) -> new Operation.Uncordon(one(simulationContext, seededRandom))),
-            operation((simulationContext, seededRandom) -> new Operation.Schedule(
+            operation((simulationContext, seededRandom) -> new Operation.ScheduleSwitchover(
                     maybeOne(simulationContext, seededRandom), later(simulationContext, seededRandom))),
-            operation((simulationContext, seededRandom) -> new Operation.Schedule(
+            operation((simulationContext, seededRandom) -> new Operation.ScheduleSwitchover(
                     maybeOne(simulationContext, seededRandom), later(simulationContext, seededRandom))),
             operation((simulationContext, seededRandom) ->
                     seededRandom.percent(30) ? new Operation.Unschedule() : new Operation.Resume()),

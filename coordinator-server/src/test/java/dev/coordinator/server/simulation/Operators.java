@@ -141,7 +141,8 @@ final class Operators {
             return () -> send(firstSettings(pool), () -> {});
         }
         boolean setsClocks =
-                operation.filter(Operation.Schedule.class::isInstance).isPresent() && seededRandom.percent(15);
+                operation.filter(Operation.ScheduleSwitchover.class::isInstance).isPresent()
+                        && seededRandom.percent(15);
         return setsClocks ? this::setClocksAhead : () -> {};
     }
 

@@ -76,7 +76,7 @@ final class ScheduledSwitchoversRunOnce implements LogInvariant {
     private static Scheduled scheduledBy(AppliedCommand appliedCommand, Change change) {
         Command.Operate operate =
                 (Command.Operate) appliedCommand.processed().orElseThrow().command();
-        Operation.Schedule schedule = (Operation.Schedule) operate.operation();
+        Operation.ScheduleSwitchover schedule = (Operation.ScheduleSwitchover) operate.operation();
         long ahead = schedule.atWallMillis() - change.wallMillis();
         return new Scheduled(appliedCommand.now().millis() + ahead, schedule.atWallMillis(), schedule.to());
     }

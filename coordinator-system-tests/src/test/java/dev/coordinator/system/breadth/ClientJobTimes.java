@@ -12,6 +12,7 @@ import dev.coordinator.system.jobs.JobJournal;
 import dev.coordinator.system.jobs.JobJournal.Entry;
 import dev.coordinator.system.jobs.JobJournal.Step;
 import dev.coordinator.system.jobs.ScheduledJob;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.GetInstanceRequest;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -104,7 +105,7 @@ record ClientJobTimes(BreadthTable table, DrawnInputs inputs) {
 
         List<Long> before =
                 instances.stream().map(each -> requestsOf(each, pools)).toList();
-        Thread.sleep(IDLE_TIME);
+        Time.system().sleep(IDLE_TIME);
         List<Long> after =
                 instances.stream().map(each -> requestsOf(each, pools)).toList();
 

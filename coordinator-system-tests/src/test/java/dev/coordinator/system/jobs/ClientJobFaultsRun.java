@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.jobs.JobJournal.Entry;
+import dev.coordinator.time.Time;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -96,7 +98,7 @@ final class ClientJobFaultsRun {
     }
 
     private Outcome injectNext(MixedPool pool) throws Exception {
-        Thread.sleep(random.nextInt(1_000)); // So faults hit each phase of a run.
+        Time.system().sleep(Duration.ofMillis(random.nextInt(1_000))); // So faults hit each phase of a run.
         MixedPool.Term term = pool.awaitTerm();
         List<Fault> own = remaining.getOrDefault(term.client(), List.of());
         Fault fault = own.isEmpty() ? Fault.SWITCHOVER : own.removeLast();

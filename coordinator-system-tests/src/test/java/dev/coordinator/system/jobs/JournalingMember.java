@@ -8,8 +8,10 @@ import dev.coordinator.client.JobRun;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Schedule;
+import dev.coordinator.time.Time;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
@@ -39,7 +41,7 @@ record JournalingMember(String instance, FileOutputStream journal) {
         long due = run.due().getEpochSecond();
         note("STARTED", run.epoch(), job, due);
         try {
-            Thread.sleep(millis);
+            Time.system().sleep(Duration.ofMillis(millis));
             note("FINISHED", run.epoch(), job, due);
         } catch (InterruptedException mustStop) {
             note("ABORTED", run.epoch(), job, due);

@@ -60,8 +60,8 @@ public final class OperationRequestParser {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.validateTarget(request.getTo());
         parser.validateInstant("at", request.hasAt(), request.getAt());
-        return parser.toCommand(
-                () -> new Operation.Schedule(optional(request.getTo()), Timestamps.toMillis(request.getAt())));
+        return parser.toCommand(() ->
+                new Operation.ScheduleSwitchover(optional(request.getTo()), Timestamps.toMillis(request.getAt())));
     }
 
     static Command.Operate parse(CancelSwitchOverRequest request) {

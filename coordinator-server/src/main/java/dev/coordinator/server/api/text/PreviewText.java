@@ -58,7 +58,7 @@ public final class PreviewText {
                 text.say(instance + " could become primary again, unless it reports that it must not.");
                 text.outcome();
             }
-            case Operation.Schedule _,
+            case Operation.ScheduleSwitchover _,
                     Operation.Unschedule _,
                     Operation.Evict _,
                     Operation.Delete _,

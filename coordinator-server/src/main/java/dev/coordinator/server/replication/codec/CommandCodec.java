@@ -248,7 +248,7 @@ final class CommandCodec {
                 case Operation.Uncordon uncordon ->
                     out.setUncordon(Operate.Uncordon.newBuilder()
                             .setInstanceId(uncordon.instance().value()));
-                case Operation.Schedule schedule ->
+                case Operation.ScheduleSwitchover schedule ->
                     out.setSchedule(Operate.Schedule.newBuilder()
                             .setTo(CodecSupport.idText(schedule.to()))
                             .setAtWallMs(schedule.atWallMillis()));
@@ -300,7 +300,7 @@ final class CommandCodec {
                     new Operation.Uncordon(InstanceId.of(in.getUncordon().getInstanceId()));
                 case EVICT -> evict(in.getEvict());
                 case SCHEDULE ->
-                    new Operation.Schedule(
+                    new Operation.ScheduleSwitchover(
                             CodecSupport.optional(in.getSchedule().getTo(), InstanceId::of),
                             in.getSchedule().getAtWallMs());
                 case UNSCHEDULE -> new Operation.Unschedule();

@@ -155,7 +155,7 @@ public final class RandomValues {
             case 4 -> new Operation.Resume();
             case 5 -> new Operation.Cordon(instance(), maybeLong());
             case 6 -> new Operation.Uncordon(instance());
-            case 8 -> new Operation.Schedule(maybe(this::instance), random.nextLong());
+            case 8 -> new Operation.ScheduleSwitchover(maybe(this::instance), random.nextLong());
             case 9 -> new Operation.Unschedule();
             case 10 -> new Operation.HoldJobs();
             case 11 -> new Operation.StopRun(runId());

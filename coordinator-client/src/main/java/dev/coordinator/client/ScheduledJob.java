@@ -1,8 +1,8 @@
 package dev.coordinator.client;
 
-/** Body of a scheduled job that returns nothing; see {@link Membership#schedule(String, Schedule, Job)}. */
+/** Body of a scheduled job that returns nothing; see {@link Membership#schedule(String, Schedule, ScheduledJob)}. */
 @FunctionalInterface
-public interface Job {
+public interface ScheduledJob {
 
     /**
      * Does one run. {@link JobRun#current()} has its due time and its epoch.
