@@ -168,6 +168,10 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
                         .orElse(Stage.BEGUN));
     }
 
+    void letLeaseExpire(String part, Throwable failure) {
+        term.orElseThrow().letLeaseExpire(part, failure);
+    }
+
     void setJobsOpen(boolean isOpen) {
         scheduler().ifPresent(scheduler -> scheduler.setOpen(isOpen));
     }

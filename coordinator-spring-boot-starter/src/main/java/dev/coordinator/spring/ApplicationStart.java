@@ -1,14 +1,10 @@
 package dev.coordinator.spring;
 
 import java.time.Duration;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.context.event.ApplicationStartedEvent;
-import org.springframework.context.ApplicationEvent;
-import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.boot.SpringApplication;
 
 /** Progress of the application's start. Thread-safe. */
-final class ApplicationStart implements SmartApplicationListener {
+final class ApplicationStart {
 
     /** For each step. A listener may never return, or wait until this instance works as the primary. */
     static final Duration STEP_LIMIT = Duration.ofSeconds(10);
@@ -26,9 +22,8 @@ final class ApplicationStart implements SmartApplicationListener {
     private final Waits waits;
     private volatile Thread thread;
     private volatile StartStep step = StartStep.BEGUN;
-    private volatile boolean callsRunners;
 
-    /** @param thread starts the context, and calls the listeners of its refresh and the runners */
+    /** @param thread starts the context, and calls the listeners of its refresh */
     ApplicationStart(Thread thread, Waits waits) {
         this.thread = thread;
         this.waits = waits;
@@ -56,27 +51,13 @@ final class ApplicationStart implements SmartApplicationListener {
 
     /** Whether the caller is a runner, or a listener of the start. Each instance makes such a call. */
     boolean isCaller() {
-        return isCallerBefore(StartStep.REFRESHED) || (callsRunners && thread.equals(Thread.currentThread()));
+        return isCallerBefore(StartStep.REFRESHED)
+                || StackWalker.getInstance().walk(frames -> frames.anyMatch(ApplicationStart::isStartOfSpringBoot));
     }
 
-    @Override
-    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-        return type == ApplicationStartedEvent.class || type == AvailabilityChangeEvent.class;
-    }
-
-    /** Spring Boot calls the runners between these two events. */
-    @Override
-    public void onApplicationEvent(ApplicationEvent event) {
-        if (event instanceof ApplicationStartedEvent) {
-            callsRunners = true;
-        } else if (event instanceof AvailabilityChangeEvent<?> change
-                && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
-            callsRunners = false;
-        }
-    }
-
-    @Override
-    public boolean supportsAsyncExecution() {
-        return false;
+    /** No event can show this, because the application's listeners of that event may precede or follow ours. */
+    private static boolean isStartOfSpringBoot(StackWalker.StackFrame frame) {
+        return frame.getClassName().equals(SpringApplication.class.getName())
+                && frame.getMethodName().equals("run");
     }
 }

@@ -183,12 +183,16 @@ final class ApplicationTerm {
 
     /** Each part stops on its own thread: after the end of the lease, none may wait for another one. */
     private PartThread stopPart(String name, Runnable part) {
-        PartThread stop = launch("coordinator-stop-", () -> false, () -> runNamed(name, part), failure -> {
-            stopFailure = Optional.of(failure);
-            LOG.error("epoch=" + epoch + " " + name + " has failed, so the lease isn't released", failure);
-        });
+        PartThread stop = launch(
+                "coordinator-stop-", () -> false, () -> runNamed(name, part), failure -> letLeaseExpire(name, failure));
         await(stop, () -> pool.holds(epoch));
         return stop;
+    }
+
+    /** A part that throws while it stops may still work. */
+    void letLeaseExpire(String part, Throwable failure) {
+        stopFailure = Optional.of(failure);
+        LOG.error("epoch=" + epoch + " " + part + " has failed, so the lease isn't released", failure);
     }
 
     private PartThread launch(

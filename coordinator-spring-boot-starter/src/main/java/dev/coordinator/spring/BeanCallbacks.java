@@ -3,7 +3,6 @@ package dev.coordinator.spring;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.Aware;
@@ -26,13 +25,30 @@ final class BeanCallbacks {
             "javax.annotation.Resource",
             "javax.inject.Inject");
 
+    private static final List<String> INIT_AND_DESTROY = List.of(
+            "jakarta.annotation.PostConstruct",
+            "jakarta.annotation.PreDestroy",
+            "javax.annotation.PostConstruct",
+            "javax.annotation.PreDestroy");
+
     private BeanCallbacks() {}
 
-    /** Whether Spring calls the method to pass a dependency to the new bean. */
-    static boolean isInjection(Method method, Class<?> type) {
+    /** Whether an annotation or an interface makes the method a callback. */
+    static boolean isOfClass(Method method, Class<?> type) {
         return isInjected(method)
+                || INIT_AND_DESTROY.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, name))
+                || (method.getParameterCount() == 0 && isOfInterface(method.getName(), type))
                 || ClassUtils.getAllInterfacesForClassAsSet(type).stream()
                         .anyMatch(known -> isAwareSetter(method, known));
+    }
+
+    /** Whether the definition of the bean makes the method a callback. */
+    static boolean isOfDefinition(Method method, Class<?> type, AbstractBeanDefinition definition) {
+        List<Class<?>> parameters = List.of(method.getParameterTypes());
+        if (parameters.isEmpty()) {
+            return isNamed(method, definition.getInitMethodNames()) || destroys(method, type, definition);
+        }
+        return parameters.equals(List.of(boolean.class)) && destroys(method, type, definition);
     }
 
     static boolean isInjected(AnnotatedElement member) {
@@ -45,19 +61,6 @@ final class BeanCallbacks {
                 && ((known.getName().startsWith("org.springframework.")
                                 && ClassUtils.hasMethod(known, method.getName(), method.getParameterTypes()))
                         || Stream.of(known.getInterfaces()).anyMatch(parent -> isAwareSetter(method, parent)));
-    }
-
-    static boolean includes(Method method, Class<?> type, Optional<AbstractBeanDefinition> definition) {
-        List<Class<?>> parameters = List.of(method.getParameterTypes());
-        if (parameters.isEmpty()
-                && (isOfInterface(method.getName(), type)
-                        || definition
-                                .filter(bean -> isNamed(method, bean.getInitMethodNames()))
-                                .isPresent())) {
-            return true;
-        }
-        return (parameters.isEmpty() || parameters.equals(List.of(boolean.class)))
-                && definition.filter(bean -> destroys(method, type, bean)).isPresent();
     }
 
     private static boolean isOfInterface(String method, Class<?> type) {

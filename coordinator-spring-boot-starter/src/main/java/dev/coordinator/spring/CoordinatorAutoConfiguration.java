@@ -46,7 +46,7 @@ public class CoordinatorAutoConfiguration {
         return new ApplicationStart(wrappers.startingThread(), waits);
     }
 
-    @Bean
+    @Bean(name = JobPools.NAME)
     JobPools coordinatorJobPools(
             CoordinatorProperties properties,
             ConfigurableApplicationContext context,
@@ -61,9 +61,8 @@ public class CoordinatorAutoConfiguration {
             ApplicationStart start,
             Waits waits,
             DatabaseFence fence,
-            PrimaryOnlyPostProcessor wrappers,
-            Environment environment) {
-        return new MethodGuard(pools, start, waits, fence, environment, wrappers.hasOtherScheduling());
+            PrimaryOnlyPostProcessor wrappers) {
+        return new MethodGuard(pools, start, waits, fence, wrappers);
     }
 
     @Bean(name = MembershipBean.NAME, destroyMethod = "")

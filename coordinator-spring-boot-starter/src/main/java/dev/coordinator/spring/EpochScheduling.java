@@ -21,7 +21,6 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
@@ -131,8 +130,8 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                 return;
             }
             BeanFactory beans = factory.orElseThrow();
-            MethodSettings settings = MethodSettings.of(
-                    method, AopProxyUtils.ultimateTargetClass(bean), beans.getBean(Environment.class));
+            MethodSettings settings = beans.getBean(PrimaryOnlyPostProcessor.class)
+                    .settingsOf(method, AopProxyUtils.ultimateTargetClass(bean));
             Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
             ReflectionUtils.makeAccessible(invocable);
             String zone = resolver.resolveStringValue(scheduled.zone());

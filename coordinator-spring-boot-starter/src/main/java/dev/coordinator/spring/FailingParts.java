@@ -59,9 +59,13 @@ final class FailingParts {
         report();
     }
 
-    private void report() {
+    synchronized List<FailedPart> current() {
         List<FailedPart> parts = new ArrayList<>(pollers.values());
         healthProblem.ifPresent(problem -> parts.addFirst(new FailedPart("health", false, problem)));
-        cluster.accept(parts);
+        return parts;
+    }
+
+    private void report() {
+        cluster.accept(current());
     }
 }

@@ -25,6 +25,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.ResolvableType;
@@ -35,7 +36,12 @@ import org.springframework.util.function.SingletonSupplier;
  * Pools in which the application has work. It joins them when the application has started, and begins to leave them before
  * anything else stops. Thread-safe.
  */
-final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListener<ContextClosedEvent> {
+final class JobPools implements SmartLifecycle, DisposableBean {
+
+    static final String NAME = "coordinatorJobPools";
+
+    /** The last phase to start, and the first one to stop. */
+    static final int PHASE = Integer.MAX_VALUE;
 
     /** How long a run may take to end, after Spring has shut its executors down. */
     static final Duration CLEANUP_LIMIT = Duration.ofSeconds(5);
@@ -55,7 +61,6 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
 
     private volatile boolean isRunning;
     private volatile boolean isLeaving;
-    private boolean hasRun;
     private Optional<String> unelectable = Optional.empty();
     private volatile CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
@@ -114,11 +119,15 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
             ApplicationMembership pool = name.equals(application.name())
                     ? application
                     : new ApplicationMembership(name, isLocal, parts, waits, time);
-            if (isRunning && !isLeaving) {
+            if (isJoined()) {
                 join(pool);
             }
             return pool;
         });
+    }
+
+    private boolean isJoined() {
+        return isRunning && !isLeaving;
     }
 
     private void join(ApplicationMembership pool) {
@@ -146,28 +155,29 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
         return hasBeans() || context.getBean(LeaseListeners.class).exist();
     }
 
-    /** The last phase to start and the first one to stop, unless the shutdown has only runs to wait for. */
+    /** A shutdown that has only runs to wait for shares the phase of the scheduler. */
     @Override
     public int getPhase() {
-        return isRunning && isLeaving ? ExecutorConfigurationSupport.DEFAULT_PHASE : Integer.MAX_VALUE;
+        return isRunning && isLeaving ? ExecutorConfigurationSupport.DEFAULT_PHASE : PHASE;
     }
 
     @Override
     public void start() {
-        boolean isRestart = hasRun;
-        hasRun = true;
+        boolean isRestart = isLeaving;
         if (isRestart) {
             finishLeave();
             start.beginAgain();
         }
-        StopOrder.declare(context.getBeanFactory(), getPhase());
+        StopOrder.declare(context.getBeanFactory());
         joinAll();
         all().forEach(this::awaitRole);
         start.reach(StartStep.JOINED);
         if (isRestart) {
             awaitBeans(); // A restart has no refresh.
         } else {
-            afterListenersOfTheRefresh(this::awaitBeans);
+            createListenersOfTheRefresh();
+            afterOtherListeners(ContextRefreshedEvent.class, this::awaitBeans);
+            afterOtherListeners(ContextClosedEvent.class, this::beginShutdown);
         }
     }
 
@@ -201,10 +211,7 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
 
     /** In the test kit, a wait would move the time. */
     private void awaitRole(ApplicationMembership pool) {
-        if (isRunning
-                && !isLeaving
-                && !pool.isSimulated()
-                && !pool.joined().orElseThrow().waitForRole()) {
+        if (isJoined() && !pool.isSimulated() && !pool.joined().orElseThrow().waitForRole()) {
             LOG.warn("the application starts as a standby of the pool " + pool.name() + ": no node has accepted"
                     + " its check-in yet. To run without a cluster, as in tests, set coordinator.enabled=false");
         }
@@ -228,15 +235,19 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
         start.reach(StartStep.BEANS_STARTED);
     }
 
-    /** Of the listeners without an order, the one that is added last is called last. Lazy ones must exist before. */
-    private void afterListenersOfTheRefresh(Runnable action) {
+    /** A lazy listener would be called after ours. */
+    private void createListenersOfTheRefresh() {
         context.getBeanProvider(
                         ResolvableType.forClassWithGenerics(ApplicationListener.class, ContextRefreshedEvent.class))
                 .forEach(listener -> {});
-        context.addApplicationListener(new ApplicationListener<ContextRefreshedEvent>() {
+    }
+
+    /** Of the listeners without an order, the one that is added last is called last. */
+    private void afterOtherListeners(Class<? extends ApplicationContextEvent> type, Runnable action) {
+        context.addApplicationListener(new ApplicationListener<ApplicationContextEvent>() {
             @Override
-            public void onApplicationEvent(ContextRefreshedEvent event) {
-                if (event.getApplicationContext().equals(context)) {
+            public void onApplicationEvent(ApplicationContextEvent event) {
+                if (type.isInstance(event) && event.getApplicationContext().equals(context)) {
                     action.run();
                 }
             }
@@ -248,18 +259,12 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
         });
     }
 
-    /** Spring stops its components after this event. */
-    @Override
-    public void onApplicationEvent(ContextClosedEvent event) {
-        StopOrder.declare(context.getBeanFactory(), Integer.MAX_VALUE); // Lazy beans have been created since the start.
-        if (event.getApplicationContext().equals(context) && !hasBeansOrListeners()) {
+    /** Spring stops its components after this. */
+    private void beginShutdown() {
+        StopOrder.declare(context.getBeanFactory()); // Lazy beans have been created since the start.
+        if (!hasBeansOrListeners()) {
             beginLeave();
         }
-    }
-
-    @Override
-    public boolean supportsAsyncExecution() {
-        return false;
     }
 
     /** Runs alone share the timeout of Spring's scheduler. The leases are held beyond it, until {@link #destroy}. */
@@ -290,15 +295,17 @@ final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListe
 
     private void beginLeave() {
         start.reach(StartStep.BEANS_STARTED);
+        List<ApplicationMembership> joined;
         synchronized (this) {
-            if (!isRunning || isLeaving) {
+            if (!isJoined()) {
                 return;
             }
             isLeaving = true;
+            joined = all(); // A pool that is added later isn't joined.
         }
         CompletableFuture<Void> ending = left;
         var _ = CompletableFuture.allOf(
-                        all().stream().map(ApplicationMembership::leave).toArray(CompletableFuture<?>[]::new))
+                        joined.stream().map(ApplicationMembership::leave).toArray(CompletableFuture<?>[]::new))
                 .whenComplete((_, failure) -> {
                     if (failure != null) {
                         LOG.warn("can't leave a pool", failure);

@@ -50,7 +50,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
 
     @Override
     public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
-        if (recording() == Recording.NONE) {
+        if (offered().isEmpty() || recording() == Recording.LOCKED) {
             return super.scheduleCronTask(task);
         }
         CronExpression cron = CronExpression.parse(task.getExpression());
@@ -79,15 +79,15 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     }
 
     private static Recording recording() {
-        return offered().map(offer -> offer.task().settings().recording()).orElse(Recording.NONE);
+        return offered().orElseThrow().task().settings().recording();
     }
 
     private static boolean isPoller(IntervalTask task) {
-        return switch (recording()) {
-            case NONE -> true;
-            case UNNAMED -> task.getIntervalDuration().compareTo(SHORTEST_UNNAMED) < 0;
-            case WITH_OPTIONS, NAMED -> false;
-        };
+        return offered().isEmpty()
+                || switch (recording()) {
+                    case UNNAMED, LOCKED -> task.getIntervalDuration().compareTo(SHORTEST_UNNAMED) < 0;
+                    case WITH_OPTIONS, NAMED -> false;
+                };
     }
 
     private static JobSchedule scheduleOf(IntervalTask task) {

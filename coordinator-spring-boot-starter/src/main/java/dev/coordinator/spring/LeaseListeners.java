@@ -13,16 +13,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.AbstractApplicationEventMulticaster;
 import org.springframework.context.event.ApplicationEventMulticaster;
-import org.springframework.context.event.EventListener;
 import org.springframework.context.event.EventListenerFactory;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcessor;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Listeners of {@link LeaseGrantedEvent} and {@link LeaseLostEvent}. The lease is held until they have returned, so they
@@ -64,11 +61,9 @@ final class LeaseListeners implements EventListenerFactory, Ordered, SmartInitia
             multicaster.multicastEvent(event);
         }
         if (!failures.isEmpty()) {
-            failures.stream()
-                    .skip(1)
-                    .filter(other -> !other.equals(failures.getFirst()))
-                    .forEach(failures.getFirst()::addSuppressed);
-            ReflectionUtils.rethrowRuntimeException(failures.getFirst());
+            RuntimeException failure = new IllegalStateException("a listener has failed", failures.removeFirst());
+            failures.forEach(failure::addSuppressed);
+            throw failure;
         }
     }
 
@@ -89,11 +84,7 @@ final class LeaseListeners implements EventListenerFactory, Ordered, SmartInitia
 
     /** Whether the method is an {@code @EventListener} for one of the two events. */
     static boolean includes(Method method) {
-        EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
-        return listener != null
-                && Stream.of(listener.classes(), method.getParameterTypes())
-                        .flatMap(Stream::of)
-                        .anyMatch(EVENTS::contains);
+        return MethodSettings.listenedEvents(method).stream().anyMatch(EVENTS::contains);
     }
 
     /** Spring asks this for each {@code @EventListener}, also of lazy beans. It only checks the method. */

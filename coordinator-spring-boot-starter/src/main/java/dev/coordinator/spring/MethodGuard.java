@@ -5,7 +5,6 @@ import dev.coordinator.client.internal.job.GuardedRun;
 import dev.coordinator.spring.ApplicationStart.StartStep;
 import dev.coordinator.spring.ApplicationTerm.Stage;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -16,8 +15,6 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.core.MethodClassKey;
-import org.springframework.core.env.Environment;
 
 /** Guard of the {@link PrimaryOnly} methods: decides whether a call waits, runs, is skipped or throws. Thread-safe. */
 final class MethodGuard {
@@ -34,30 +31,28 @@ final class MethodGuard {
     private final ApplicationStart start;
     private final Waits waits;
     private final DatabaseFence fence;
-    private final Environment environment;
+    private final PrimaryOnlyPostProcessor wrappers;
     private final boolean hasOtherScheduling;
-    private final Map<MethodClassKey, MethodSettings> settings = new ConcurrentHashMap<>();
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
-    /** @param hasOtherScheduling whether another library calls the {@code @Scheduled} methods */
     MethodGuard(
             JobPools pools,
             ApplicationStart start,
             Waits waits,
             DatabaseFence fence,
-            Environment environment,
-            boolean hasOtherScheduling) {
+            PrimaryOnlyPostProcessor wrappers) {
         this.pools = pools;
         this.start = start;
         this.waits = waits;
         this.fence = fence;
-        this.environment = environment;
-        this.hasOtherScheduling = hasOtherScheduling;
+        this.wrappers = wrappers;
+        this.hasOtherScheduling = wrappers.hasOtherScheduling();
     }
 
     @Nullable
     Object invoke(MethodInvocation call) throws Throwable {
-        MethodSettings method = settingsOf(call);
+        MethodSettings method =
+                wrappers.settingsOf(call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
         ApplicationMembership pool = pools.get(method.pool());
         Optional<GuardedCall> enclosing = GuardedCall.onThread()
                 .filter(outer -> outer.pool().equals(pool))
@@ -98,9 +93,17 @@ final class MethodGuard {
                 method.maxDuration().isEmpty() || outer.method().equals(Optional.of(method))
                         ? Optional.empty()
                         : pool.admit(method, Stage.BEGUN);
-        return run.isPresent()
-                ? perform(run.get(), pool, method, false, work)
-                : new GuardedCall(pool, outer.epoch(), outer.method(), () -> false).call(work);
+        if (run.isPresent()) {
+            return perform(run.get(), pool, method, false, work);
+        }
+        try {
+            return new GuardedCall(pool, outer.epoch(), outer.method(), () -> false).call(work);
+        } catch (Throwable e) {
+            if (outer.method().isEmpty() && outer.wasInterrupted().getAsBoolean()) {
+                pool.letLeaseExpire(method.name(), e); // The client does that for a run, but a start is none.
+            }
+            throw e;
+        }
     }
 
     /**
@@ -130,7 +133,11 @@ final class MethodGuard {
             throws X {
         Optional<Throwable> failure = Optional.empty();
         try {
-            return new GuardedCall(pool, run.epoch(), Optional.of(method), run::wasInterrupted).call(work);
+            T result = new GuardedCall(pool, run.epoch(), Optional.of(method), run::wasInterrupted).call(work);
+            if (result instanceof Future<?> future && future.state() == Future.State.FAILED) {
+                failure = Optional.of(future.exceptionNow());
+            }
+            return result;
         } catch (Throwable e) {
             failure = Optional.of(e);
             throw e;
@@ -166,12 +173,11 @@ final class MethodGuard {
     private @Nullable Object refuse(MethodInvocation call, MethodSettings method, boolean isPoll) {
         String text = method.name() + " was not run: this instance doesn't work as the primary of "
                 + pools.get(method.pool()).name();
-        if (isPoll) {
+        boolean isVoid = call.getMethod().getReturnType() == void.class;
+        if (isVoid && isPoll) {
             return null;
         }
-        if (call.getMethod().getReturnType() == void.class
-                && start.isCaller()
-                && GuardedCall.onThread().findAny().isEmpty()) {
+        if (isVoid && start.isCaller() && GuardedCall.onThread().findAny().isEmpty()) {
             LOG.info(text);
             return null;
         }
@@ -182,12 +188,5 @@ final class MethodGuard {
         }
         NotPrimaryException refusal = new NotPrimaryException(text);
         throw method.handlesRequests() ? WebRequests.unavailable(refusal, call.getMethod()) : refusal;
-    }
-
-    private MethodSettings settingsOf(MethodInvocation call) {
-        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
-        return settings.computeIfAbsent(
-                new MethodClassKey(call.getMethod(), type),
-                key -> MethodSettings.of(AopUtils.getMostSpecificMethod(call.getMethod(), type), type, environment));
     }
 }

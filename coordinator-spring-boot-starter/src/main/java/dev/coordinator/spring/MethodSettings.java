@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -48,8 +49,8 @@ record MethodSettings(
         WITH_OPTIONS,
         /** Its schedule decides whether it is a job or a poller. */
         UNNAMED,
-        /** Instances that only use ShedLock may make its runs, so a record could repeat one. */
-        NONE
+        /** The same, but a record could repeat a {@code cron} run of an instance that only uses ShedLock. */
+        LOCKED
     }
 
     /** Stands between the class and the method in the name of a job. */
@@ -82,7 +83,7 @@ record MethodSettings(
             recording = Recording.NAMED;
         } else if (MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(SCHEDULER_LOCK)) {
             require(!hasOptions, "with @SchedulerLock, catchUp and repeatInterrupted need a job name");
-            recording = Recording.NONE;
+            recording = Recording.LOCKED;
         }
         return new MethodSettings(
                 method.getDeclaringClass().getSimpleName() + "." + method.getName() + "()",
@@ -130,6 +131,15 @@ record MethodSettings(
     static boolean isAsync(Method method, Class<?> type) {
         return AnnotatedElementUtils.hasAnnotation(method, Async.class)
                 || AnnotatedElementUtils.hasAnnotation(type, Async.class);
+    }
+
+    /** Returns the types for which the method is an {@code @EventListener}. */
+    static List<Class<?>> listenedEvents(Method method) {
+        EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
+        if (listener == null) {
+            return List.of();
+        }
+        return List.of(listener.classes().length == 0 ? method.getParameterTypes() : listener.classes());
     }
 
     static boolean returnsFuture(Method method) {

@@ -32,7 +32,7 @@ import java.lang.annotation.Target;
  * for a shutdown. The transactions that are open at the interrupt roll back.
  *
  * <p>As with {@code @Transactional}, Spring doesn't intercept {@code this.sendInvoices()}. So the application doesn't start
- * if an unguarded method makes such a call.
+ * if the caller is unguarded, has another pool, or lacks the fence.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import dev.coordinator.client.Epoch;
 import dev.coordinator.spring.MethodSettings.Recording;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -30,8 +31,9 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.MethodClassKey;
 import org.springframework.core.Ordered;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -45,12 +47,9 @@ import org.springframework.util.ReflectionUtils;
 final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements BeanFactoryPostProcessor, SmartInitializingSingleton {
 
-    /** Spring calls these methods before it has wrapped the bean, or without the wrapper. */
-    private static final List<String> CALLED_UNWRAPPED = List.of(
-            "jakarta.annotation.PostConstruct",
-            "jakarta.annotation.PreDestroy",
-            "javax.annotation.PostConstruct",
-            "javax.annotation.PreDestroy");
+    private static final String CALLBACK =
+            "Spring calls it on every instance, as an init or destroy method or to inject a dependency. Use a PrimaryLifecycle";
+
     /** Part of the annotations of all listeners for messages, such as {@code @KafkaListener}. */
     private static final String MESSAGE_MAPPING = "org.springframework.messaging.handler.annotation.MessageMapping";
 
@@ -59,14 +58,14 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
     private final Advisor primaryOnly;
     private final Environment environment;
-    private final Set<MethodSettings> methods = ConcurrentHashMap.newKeySet();
+    private final Map<MethodClassKey, MethodSettings> methods = new ConcurrentHashMap<>();
     /** Spring creates this bean on the thread that refreshes the context, before those of the application. */
     private final Thread startingThread = Thread.currentThread();
 
     private Optional<ConfigurableListableBeanFactory> beans = Optional.empty();
     private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
-    private final Set<String> wrapped = ConcurrentHashMap.newKeySet();
-    private Runnable checkAll = () -> {};
+    /** Names of the beans that have their wrapper, or need none. */
+    private final Set<String> ready = ConcurrentHashMap.newKeySet();
 
     PrimaryOnlyPostProcessor(MethodInterceptor interceptor, Environment environment) {
         this.environment = environment;
@@ -84,24 +83,24 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
         beans = Optional.of(factory);
-        Set<String> given = Set.of(factory.getSingletonNames());
-        checkAll = () -> Stream.of(factory.getBeanDefinitionNames())
-                .filter(name -> !given.contains(name) && !wrapped.contains(name))
-                .forEach(name -> checkNeedsNoWrapping(name, factory.getSingleton(name)));
-    }
-
-    @Override
-    public void afterSingletonsInstantiated() {
-        checkAll.run();
+        ready.addAll(List.of(factory.getSingletonNames()));
     }
 
     /** A bean that another post-processor needs is created too early to be wrapped. Spring only logs a warning. */
-    private void checkNeedsNoWrapping(String name, @Nullable Object bean) {
-        if (bean != null && isEligible(AopUtils.getTargetClass(bean))) {
-            throw new IllegalStateException("@PrimaryOnly has no effect in the bean '" + name + "', because a"
-                    + " BeanPostProcessor needs this bean, so Spring creates it too early. Move the method to another"
-                    + " bean, or inject an ObjectProvider into the BeanPostProcessor");
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String name : beans().getBeanDefinitionNames()) {
+            Object bean = beans().getSingleton(name);
+            if (bean != null && !ready.contains(name) && isEligible(AopUtils.getTargetClass(bean))) {
+                throw new IllegalStateException("@PrimaryOnly has no effect in the bean '" + name + "', because a"
+                        + " BeanPostProcessor needs this bean, so Spring creates it too early. Move the method to another"
+                        + " bean, or inject an ObjectProvider into the BeanPostProcessor");
+            }
         }
+    }
+
+    private ConfigurableListableBeanFactory beans() {
+        return beans.orElseThrow();
     }
 
     Thread startingThread() {
@@ -113,44 +112,47 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
      * {@code @Scheduled} method is work only if scheduling is enabled.
      */
     List<Optional<String>> poolsWithWork() {
-        beans.ifPresent(factory -> Stream.of(factory.getBeanDefinitionNames())
-                .filter(name -> !factory.containsSingleton(name)
-                        && !factory.getBeanDefinition(name).isAbstract())
-                .flatMap(name -> Stream.ofNullable(factory.getType(name, false)))
+        Stream.of(beans().getBeanDefinitionNames())
+                .filter(name -> !beans().containsSingleton(name)
+                        && !beans().getBeanDefinition(name).isAbstract())
+                .flatMap(name -> Stream.ofNullable(beans().getType(name, false)))
                 .filter(super::isEligible)
-                .forEach(type -> readSettings(type)));
+                .forEach(type -> forEachPrimaryOnly(type, method -> settingsOf(method, type)));
         boolean schedules = count(ScheduledAnnotationBeanPostProcessor.class) > 0;
-        return methods.stream()
+        return methods.values().stream()
                 .filter(method -> schedules || !method.isScheduled() || method.handlesRequests())
                 .map(MethodSettings::pool)
                 .toList();
     }
 
-    private void readSettings(Class<?> type) {
-        forEachPrimaryOnly(type, method -> readSettings(method, type));
+    /** @param type the class of the bean */
+    MethodSettings settingsOf(Method method, Class<?> type) {
+        return methods.computeIfAbsent(
+                new MethodClassKey(method, type),
+                _ -> readSettings(AopUtils.getMostSpecificMethod(method, type), type));
     }
 
-    private void readSettings(Method method, Class<?> type) {
+    private MethodSettings readSettings(Method method, Class<?> type) {
         try {
             MethodSettings settings = MethodSettings.of(method, type, environment);
-            methods.add(settings);
             if (Set.of(Recording.NAMED, Recording.WITH_OPTIONS).contains(settings.recording())
                     && hasOtherScheduling()) {
                 throw new IllegalArgumentException("the runs of a job can't be recorded, because another library has"
                         + " replaced Spring's ScheduledAnnotationBeanPostProcessor");
             }
+            return settings;
         } catch (IllegalArgumentException e) {
             throw unusable(method, String.valueOf(e.getMessage()));
         }
     }
 
+    /** Whether another library calls the {@code @Scheduled} methods. */
     boolean hasOtherScheduling() {
         return count(ScheduledAnnotationBeanPostProcessor.class) > count(EpochScheduling.Processor.class);
     }
 
     private int count(Class<?> type) {
-        return beans.map(factory -> factory.getBeanNamesForType(type, false, false).length)
-                .orElse(0);
+        return beans().getBeanNamesForType(type, false, false).length;
     }
 
     /** Ahead of time, Spring passes the class of an existing proxy. That proxy will receive our advisor too. */
@@ -159,30 +161,19 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         return SpringProxy.class.isAssignableFrom(type) ? type : super.determineBeanType(type, name);
     }
 
-    /** Rejects setters before they run. */
+    /** Rejects setters and init methods before they run. */
     @Override
     public boolean postProcessAfterInstantiation(Object bean, String name) {
-        var _ = isEligible(AopUtils.getTargetClass(bean));
-        return true;
-    }
-
-    /** Rejects init methods before they run. */
-    @Override
-    public Object postProcessBeforeInitialization(Object bean, String name) {
         Class<?> type = AopUtils.getTargetClass(bean);
-        if (isEligible(type)) {
-            Optional<AbstractBeanDefinition> definition = beans.filter(factory -> factory.containsBeanDefinition(name))
-                    .map(factory -> (AbstractBeanDefinition) factory.getMergedBeanDefinition(name));
+        if (isEligible(type) && beans().containsBeanDefinition(name)) {
+            AbstractBeanDefinition definition = (AbstractBeanDefinition) beans().getMergedBeanDefinition(name);
             forEachPrimaryOnly(type, method -> {
-                if (BeanCallbacks.includes(method, type, definition)) {
-                    throw unusable(
-                            method,
-                            "it is an init or destroy method, which Spring calls on every instance. Use a"
-                                    + " PrimaryLifecycle");
+                if (BeanCallbacks.isOfDefinition(method, type, definition)) {
+                    throw unusable(method, CALLBACK);
                 }
             });
         }
-        return bean;
+        return true;
     }
 
     /** Other post-processors would receive the bean without its wrapper, and some keep it to call it later. */
@@ -206,7 +197,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         Object result = super.postProcessAfterInitialization(bean, name);
         if (result instanceof Advised advised && advised.indexOf(primaryOnly) >= 0) {
             checkAsyncIsOutside(advised, AopUtils.getTargetClass(bean));
-            wrapped.add(name);
+            ready.add(name);
             copyDependencies(target(bean), result);
         }
         return result;
@@ -253,17 +244,17 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     protected boolean isEligible(Class<?> targetClass) {
         boolean eligible = super.isEligible(targetClass);
         if (eligible && !checked.contains(targetClass)) {
-            forEachPrimaryOnly(
-                    targetClass,
-                    method -> problem(method, targetClass).ifPresent(problem -> {
-                        throw unusable(method, problem);
-                    }));
-            readSettings(targetClass);
+            forEachPrimaryOnly(targetClass, method -> {
+                problem(method, targetClass).ifPresent(problem -> {
+                    throw unusable(method, problem);
+                });
+                settingsOf(method, targetClass);
+            });
             SelfCalls.forEachUnguarded(ClassUtils.getUserClass(targetClass), (method, caller) -> {
                 throw unusable(
                         method,
-                        caller + " calls it on this, which bypasses the guard, so it would run on every instance. Add"
-                                + " @PrimaryOnly to the caller, make a helper private, or move one of them to another bean");
+                        caller + " calls it on this, which bypasses its guard. Give the caller the same @PrimaryOnly,"
+                                + " make a helper private, or move one of them to another bean");
             });
             checked.add(targetClass);
         }
@@ -293,40 +284,44 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             return Optional.of("Spring can't intercept it in " + targetClass.getName()
                     + ", which is in another package. Make the method protected or public");
         }
-        if (CALLED_UNWRAPPED.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, name))) {
-            return Optional.of("Spring can't intercept @PostConstruct and @PreDestroy. Use a PrimaryLifecycle");
+        if (BeanCallbacks.isOfClass(method, targetClass)) {
+            return Optional.of(CALLBACK);
         }
-        if (BeanCallbacks.isInjection(method, targetClass)) {
-            return Optional.of("Spring calls it on every instance to inject a dependency. Use a PrimaryLifecycle");
-        }
-        if (isCalledAtStart(method, targetClass)) {
+        if (isCalledAtStartOrEnd(method, targetClass)) {
             return Optional.of(
-                    "Spring calls it only once, so an instance that becomes primary later would never run it. Use an @EventListener for"
-                            + " LeaseGrantedEvent");
-        }
-        if (method.getReturnType() != void.class && AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)) {
-            return Optional.of("a standby would log an error at each run, because it has no value to return. Let the"
-                    + " @Scheduled method return void");
+                    "Spring calls it only once, when this instance may be a standby. Use an @EventListener for"
+                            + " LeaseGrantedEvent or LeaseLostEvent");
         }
         if (AnnotatedElementUtils.isAnnotated(method, MESSAGE_MAPPING)) {
             return Optional.of("a standby would discard the messages. Start the listener on the primary only, with a"
                     + " PrimaryLifecycle");
         }
-        if (method.getReturnType() == void.class && MethodSettings.isAsync(method, targetClass)) {
-            return Optional.of(
-                    "with @Async, no caller and no record could learn whether it has run. Return a"
-                            + " CompletableFuture. For a @Scheduled method, remove @Async, and raise spring.task.scheduling.pool.size");
+        if (MethodSettings.isAsync(method, targetClass) && !hasCallerWithResult(method)) {
+            return Optional.of("with @Async, no caller and no record could learn whether it has run. Return a"
+                    + " CompletableFuture. For a listener or a @Scheduled method, remove @Async. To run the latter at the"
+                    + " same time, raise spring.task.scheduling.pool.size");
         }
         if (listensAfterTransaction(method)) {
             return Optional.of("a standby would drop the event after the transaction, and no caller could learn of it."
                     + " Use the phase BEFORE_COMMIT, or store the event for a @Scheduled method");
         }
-        if (MethodSettings.returnsLateResult(method)
-                && !(MethodSettings.returnsFuture(method) && MethodSettings.isAsync(method, targetClass))) {
+        boolean isAwaited = MethodSettings.returnsFuture(method) && MethodSettings.isAsync(method, targetClass);
+        if ((MethodSettings.returnsLateResult(method) && !isAwaited) || WebRequests.respondsLater(method)) {
             return Optional.of("it returns before its work has ended, so the lease could be released too early."
                     + " Wait for the result in the method");
         }
-        return WebRequests.problem(method);
+        if (WebRequests.areHandledBy(method)
+                && List.of(method.getParameterTypes()).contains(Epoch.class)) {
+            return Optional.of("Spring would read the Epoch parameter from the request. Inject CurrentEpoch instead");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean hasCallerWithResult(Method method) {
+        return method.getReturnType() != void.class
+                && !AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
+                && AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                        .isEmpty();
     }
 
     private static boolean listensAfterTransaction(Method method) {
@@ -336,28 +331,22 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     }
 
     /** An application joins its pool at the end of its start, and learns a little later whether it is primary. */
-    private static boolean isCalledAtStart(Method method, Class<?> targetClass) {
+    private static boolean isCalledAtStartOrEnd(Method method, Class<?> targetClass) {
         boolean isRunner = method.getName().equals("run")
                 && (ApplicationRunner.class.isAssignableFrom(method.getDeclaringClass())
                         || CommandLineRunner.class.isAssignableFrom(method.getDeclaringClass()));
         return isRunner
-                || Stream.of(listenedEvents(method, targetClass))
-                        .anyMatch(event -> event == ContextRefreshedEvent.class
+                || listenedEvents(method, targetClass).stream()
+                        .anyMatch(event -> ApplicationContextEvent.class.isAssignableFrom(event)
                                 || SpringApplicationEvent.class.isAssignableFrom(event));
     }
 
-    private static Class<?>[] listenedEvents(Method method, Class<?> targetClass) {
+    private static List<Class<?>> listenedEvents(Method method, Class<?> targetClass) {
         if (method.getName().equals("onApplicationEvent") && ApplicationListener.class.isAssignableFrom(targetClass)) {
-            return new Class<?>[] {
-                ResolvableType.forClass(ApplicationListener.class, targetClass)
-                        .getGeneric()
-                        .toClass()
-            };
+            return List.of(ResolvableType.forClass(ApplicationListener.class, targetClass)
+                    .getGeneric()
+                    .toClass());
         }
-        EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
-        if (listener == null) {
-            return new Class<?>[0];
-        }
-        return listener.classes().length == 0 ? method.getParameterTypes() : listener.classes();
+        return MethodSettings.listenedEvents(method);
     }
 }

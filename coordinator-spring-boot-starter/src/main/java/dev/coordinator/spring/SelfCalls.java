@@ -49,6 +49,14 @@ final class SelfCalls {
     private static final List<Class<?>> CALLED_ON_PRIMARY =
             List.of(PrimaryTask.class, ScheduledJob.class, PrimaryListener.class, PrimaryLifecycle.class);
 
+    /** What a method needs, or gives to the methods that it calls. */
+    private record Guard(String pool, boolean isFenced) {
+
+        boolean covers(Guard needed) {
+            return pool.equals(needed.pool) && (isFenced || !needed.isFenced);
+        }
+    }
+
     /** The methods that each method calls on {@code this}, or turns into a lambda. A key is a name and a descriptor. */
     private final Map<String, Set<String>> callees = new LinkedHashMap<>();
 
@@ -73,19 +81,22 @@ final class SelfCalls {
         }
     }
 
-    /** Passes each guarded method that would run on a standby to the action, with the name of its unguarded caller. */
+    /** Passes each method that would run without its lease or its fence to the action, with the name of its caller. */
     static void forEachUnguarded(Class<?> type, BiConsumer<Method, String> action) {
         SelfCalls calls = new SelfCalls(type);
         for (String caller : calls.callees.keySet()) {
-            if (calls.isEntry(caller)) {
+            Optional<Guard> given = calls.guardOfCaller(caller);
+            if (given.isPresent() || calls.isEntry(caller)) {
                 calls.findGuarded(caller, new HashSet<>())
-                        .ifPresent(guarded -> action.accept(
-                                guarded,
-                                caller.startsWith("<init>")
-                                        ? "the constructor"
-                                        : caller.substring(0, caller.indexOf('(')) + "()"));
+                        .filter(callee -> given.isEmpty()
+                                || !given.get().covers(guardOf(callee).orElseThrow()))
+                        .forEach(callee -> action.accept(callee, nameOf(caller)));
             }
         }
+    }
+
+    private static String nameOf(String key) {
+        return key.startsWith("<init>") ? "the constructor" : key.substring(0, key.indexOf('(')) + "()";
     }
 
     /** Whether Spring or another class calls it on any instance. One that the class calls itself is a mere helper, unless it is public. */
@@ -94,7 +105,7 @@ final class SelfCalls {
         if (method == null) {
             return key.startsWith("<init>");
         }
-        if (method.isSynthetic() || isGuarded(key) || isCalledOnPrimary(method)) {
+        if (method.isSynthetic()) {
             return false;
         }
         return isCalledBySpring(method)
@@ -128,19 +139,25 @@ final class SelfCalls {
                         && ClassUtils.hasMethod(PrimaryLifecycle.class, method.getName(), method.getParameterTypes()));
     }
 
-    private boolean isGuarded(String key) {
+    private Optional<Guard> guardOfCaller(String key) {
         Method method = methods.get(key);
-        return method != null && AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class);
+        if (method == null || method.isSynthetic()) {
+            return Optional.empty();
+        }
+        return guardOf(method)
+                .or(() -> isCalledOnPrimary(method) ? Optional.of(new Guard("", false)) : Optional.empty());
     }
 
-    private Optional<Method> findGuarded(String caller, Set<String> seen) {
-        return callees.getOrDefault(caller, Set.of()).stream()
-                .filter(seen::add)
-                .flatMap(callee -> (isGuarded(callee)
-                                ? Optional.ofNullable(methods.get(callee))
-                                : findGuarded(callee, seen))
-                        .stream())
-                .findFirst();
+    private static Optional<Guard> guardOf(Method method) {
+        return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PrimaryOnly.class))
+                .map(annotation -> new Guard(annotation.pool(), annotation.fenced()));
+    }
+
+    private Stream<Method> findGuarded(String caller, Set<String> seen) {
+        return callees.getOrDefault(caller, Set.of()).stream().filter(seen::add).flatMap(callee -> {
+            Method method = methods.get(callee);
+            return method != null && guardOf(method).isPresent() ? Stream.of(method) : findGuarded(callee, seen);
+        });
     }
 
     /** Skips the methods that a subclass has overridden. */

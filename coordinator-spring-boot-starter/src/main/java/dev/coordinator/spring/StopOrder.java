@@ -16,26 +16,24 @@ final class StopOrder {
     private StopOrder() {}
 
     /** Covers the beans that exist by now. Spring stops a component after those that depend on it. */
-    static void declare(ConfigurableListableBeanFactory beans, int phase) {
+    static void declare(ConfigurableListableBeanFactory beans) {
         Set<String> used = new LinkedHashSet<>();
         for (String name : beans.getBeanNamesForType(PrimaryLifecycle.class)) {
             addDependencies(beans, name, used);
         }
-        for (String pools : beans.getBeanNamesForType(JobPools.class)) {
-            used.stream()
-                    .filter(name -> beans.getSingleton(name) instanceof SmartLifecycle component
-                            && component.getPhase() == phase
-                            && !(component instanceof JobPools))
-                    .forEach(name -> beans.registerDependentBean(name, pools));
+        used.remove(JobPools.NAME);
+        for (String name : used) {
+            if (beans.getSingleton(name) instanceof SmartLifecycle component
+                    && component.getPhase() == JobPools.PHASE) {
+                beans.registerDependentBean(name, JobPools.NAME);
+            }
         }
     }
 
     /** Spring may wait for the runs only when it destroys their executors. The leases must be held until then. */
     static void destroyExecutorsFirst(ConfigurableListableBeanFactory beans) {
-        for (String pools : beans.getBeanNamesForType(JobPools.class, false, false)) {
-            for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
-                beans.registerDependentBean(pools, executor);
-            }
+        for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
+            beans.registerDependentBean(JobPools.NAME, executor);
         }
     }
 

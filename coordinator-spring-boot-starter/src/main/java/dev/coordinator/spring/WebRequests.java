@@ -1,9 +1,7 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.Epoch;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -33,23 +31,11 @@ final class WebRequests {
         return MAPPINGS.stream().anyMatch(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)::isPresent);
     }
 
-    /** Returns why the annotation can't work on this method, if it handles requests. */
-    static Optional<String> problem(Method method) {
-        if (!areHandledBy(method)) {
-            return Optional.empty();
-        }
-        if (List.of(method.getParameterTypes()).contains(Epoch.class)) {
-            return Optional.of("Spring would read the Epoch parameter from the request. Inject CurrentEpoch instead");
-        }
-        if (LATE_RESULTS.contains(resultType(method).getName())) {
-            return Optional.of("it returns before its work has ended. Wait for the result in the method");
-        }
-        return Optional.empty();
-    }
-
-    private static Class<?> resultType(Method method) {
+    /** Whether Spring continues to handle the request after the method has returned. */
+    static boolean respondsLater(Method method) {
         ResolvableType type = ResolvableType.forMethodReturnType(method);
-        return (type.toClass().getName().equals(RESPONSE_ENTITY) ? type.getGeneric() : type).toClass();
+        ResolvableType body = type.toClass().getName().equals(RESPONSE_ENTITY) ? type.getGeneric() : type;
+        return areHandledBy(method) && LATE_RESULTS.contains(body.toClass().getName());
     }
 
     /** Returns the exception for which Spring responds with 503. An {@code @ExceptionHandler} also matches its cause. */

@@ -15,7 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -24,9 +26,11 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.ApplicationEventMulticaster;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.annotation.Order;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -84,16 +88,50 @@ final class CallersTest {
         });
     }
 
+    record StartListeners(ApplicationContext context) {
+
+        @Order(0)
+        @EventListener(ApplicationStartedEvent.class)
+        void first() {
+            onStandby(context).book();
+        }
+
+        @EventListener(AvailabilityChangeEvent.class)
+        void last() {
+            context.getBean(Ledger.class).book();
+        }
+    }
+
+    record EndListener(Orders orders, List<String> done) {
+
+        @EventListener(ContextClosedEvent.class)
+        void closed() {
+            orders.archive();
+            done.add("archived");
+        }
+    }
+
     @Test
-    void standbyStartsAlthoughItsRunnerCallsAGuardedMethod() {
+    void listenerOfTheShutdownCanStillCallAGuardedMethod() {
+        application
+                .withBean(Orders.class)
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(EndListener.class, () -> new EndListener(context.getBean(Orders.class), done)))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(done).containsExactly("archived");
+    }
+
+    @Test
+    void standbyStartsAlthoughItsRunnersAndListenersCallAGuardedMethod() {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(
-                        Ledger.class, CoordinatorAutoConfiguration.class)
+                        Ledger.class, StartListeners.class, CoordinatorAutoConfiguration.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext beans) -> {
                     beans.registerBean(Time.class, () -> time);
                     beans.registerBean(
                             ApplicationRunner.class,
-                            () -> arguments -> onStandby(beans).book());
+                            () -> arguments -> beans.getBean(Ledger.class).book());
                 })
                 .run("--spring.application.name=billing", "--coordinator.enabled=false")) {
             assertThatThrownBy(context.getBean(Ledger.class)::book).isInstanceOf(NotPrimaryException.class);

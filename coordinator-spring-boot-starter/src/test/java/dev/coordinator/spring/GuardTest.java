@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import kotlin.coroutines.Continuation;
@@ -41,9 +42,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.event.ContextStoppedEvent;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.http.ResponseEntity;
 import org.springframework.scheduling.annotation.Async;
@@ -80,6 +82,8 @@ final class GuardTest {
         "EpochFromRequest, Inject CurrentEpoch",
         "AsyncRequest, Return a CompletableFuture",
         "AsyncSchedule, remove @Async",
+        "AsyncListener, remove @Async",
+        "EndListener, Spring calls it only once",
         "ListenerAfterCommit, no caller could learn",
         "StartListener, Spring calls it only once",
         "StreamedResponse, returns before its work has ended",
@@ -104,6 +108,7 @@ final class GuardTest {
         "CallsItselfInADefaultMethod, tick()",
         "CallsItselfThroughAHelper, order()",
         "CallsItselfInAPublicHelper, help()",
+        "CallsItselfFromAnotherPool, report()",
         "CallsItselfByReference, start()"
     })
     void classThatBypassesItsOwnGuardIsRejected(String bean, String caller) throws ClassNotFoundException {
@@ -114,6 +119,14 @@ final class GuardTest {
                         .rootCause()
                         .hasMessageContaining("Sender.send(")
                         .hasMessageContaining(caller + " calls it on this"));
+    }
+
+    @Test
+    void callOnThisThatWouldLoseTheFenceIsRejected() {
+        application
+                .withBean(CallsItselfWithoutTheFence.class)
+                .run(context ->
+                        assertThat(context).getFailure().rootCause().hasMessageContaining("bill() calls it on this"));
     }
 
     @Test
@@ -216,6 +229,23 @@ final class GuardTest {
         }
     }
 
+    static class CallsItselfFromAnotherPool extends Sender {
+        @PrimaryOnly(pool = "reports")
+        void report() {
+            send("a", 1);
+        }
+    }
+
+    static class CallsItselfWithoutTheFence {
+        @PrimaryOnly
+        void bill() {
+            write();
+        }
+
+        @PrimaryOnly(fenced = true)
+        void write() {}
+    }
+
     static class CallsItselfByReference extends Sender {
         void start(Map<String, Long> invoices) {
             invoices.forEach(this::send);
@@ -230,6 +260,11 @@ final class GuardTest {
         }
 
         void help() {
+            send("a", 1);
+        }
+
+        @PrimaryOnly(fenced = true)
+        void fenced() {
             send("a", 1);
         }
 
@@ -482,13 +517,13 @@ final class GuardTest {
         }
     }
 
-    static class CircularListener implements ApplicationListener<ContextStoppedEvent> {
+    static class CircularListener implements ApplicationListener<PayloadApplicationEvent<String>> {
         @Autowired
         void use(CircularListener self) {}
 
         @PrimaryOnly
         @Override
-        public void onApplicationEvent(ContextStoppedEvent event) {}
+        public void onApplicationEvent(PayloadApplicationEvent<String> event) {}
     }
 
     static class EpochFromRequest {
@@ -509,6 +544,21 @@ final class GuardTest {
         @Scheduled(cron = "@daily")
         @PrimaryOnly
         void send() {}
+    }
+
+    static class AsyncListener {
+        @Async
+        @EventListener
+        @PrimaryOnly
+        CompletableFuture<Void> book(String order) {
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    static class EndListener {
+        @EventListener(ContextClosedEvent.class)
+        @PrimaryOnly
+        void flush() {}
     }
 
     static class ListenerAfterCommit {

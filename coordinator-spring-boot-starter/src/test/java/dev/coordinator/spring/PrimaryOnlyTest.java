@@ -309,10 +309,9 @@ final class PrimaryOnlyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "InitMethod, can't intercept @PostConstruct",
+        "InitMethod, init or destroy method",
         "ReadyListener, Spring calls it only once",
-        "Runner, Spring calls it only once",
-        "ScheduledValue, a standby would log an error at each run"
+        "Runner, Spring calls it only once"
     })
     void methodThatSpringCallsInAnotherWayIsRejected(String bean, String problem) throws ClassNotFoundException {
         application
@@ -704,14 +703,6 @@ final class PrimaryOnlyTest {
         @PrimaryOnly
         @Override
         public void run(ApplicationArguments arguments) {}
-    }
-
-    static class ScheduledValue {
-        @Scheduled(fixedDelay = 1000)
-        @PrimaryOnly
-        int purge() {
-            return 0;
-        }
     }
 
     @Async

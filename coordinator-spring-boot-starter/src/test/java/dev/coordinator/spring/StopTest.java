@@ -13,6 +13,7 @@ import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.Logger;
@@ -27,6 +28,10 @@ import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.TransactionDefinition;
@@ -250,6 +255,43 @@ final class StopTest {
         assertThat(done).containsExactly("start slow", "begin", "interrupted", "stop slow");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaseExpiresOnlyIfAGuardedMethodOfAStartThrowsAfterTheInterrupt(boolean fails) {
+        Runnable work = fails ? this::work : this::swallowInterrupt;
+        Thread test = Thread.ofPlatform()
+                .start(() -> application
+                        .withInitializer(context -> addBeanThatCalls(context, work))
+                        .run(context -> {}));
+        await().until(() -> done.contains("begin"));
+
+        advanceUntil(time, () -> !test.isAlive());
+
+        assertThat(done).containsExactly("start slow", "begin", "interrupted", "stop slow");
+        assertThat(keptLeases).hasSize(fails ? 1 : 0);
+    }
+
+    private void addBeanThatCalls(ConfigurableApplicationContext context, Runnable work) {
+        ((GenericApplicationContext) context)
+                .registerBean(
+                        PrimaryLifecycle.class,
+                        () -> bean("slow", () -> context.getBean(Calls.class).run(work), () -> {}));
+    }
+
+    @Test
+    void leaseExpiresIfAnAsyncMethodReturnsAFailureDuringAShutdown() {
+        application.withBean(AsyncCalls.class).run(context -> {
+            CompletableFuture<Void> result = context.getBean(AsyncCalls.class).failAfter(this::swallowInterrupt);
+            Thread closing =
+                    closeDuringTheRun(context.getSourceApplicationContext()::close, context.getBean(Membership.class));
+
+            mayEnd.countDown();
+            advanceUntil(time, () -> !closing.isAlive() && result.isCompletedExceptionally());
+
+            assertThat(keptLeases).hasSize(1);
+        });
+    }
+
     @Test
     void stopThatThrowsKeepsTheLeaseButNotTheOtherBeans() {
         withBean("first", () -> {}, () -> {})
@@ -341,6 +383,16 @@ final class StopTest {
         @PrimaryOnly(maxDuration = "3s")
         void runWithLimit(Runnable work) {
             work.run();
+        }
+    }
+
+    @EnableAsync
+    static class AsyncCalls {
+        @Async
+        @PrimaryOnly
+        CompletableFuture<Void> failAfter(Runnable work) {
+            work.run();
+            return CompletableFuture.failedFuture(new IllegalStateException("the socket is closed"));
         }
     }
 
