@@ -74,7 +74,7 @@ final class ClockRulesTest {
                 .isEmpty();
     }
 
-    /** These start a program, are public factories, or are created by a library. They pass the time on. */
+    /** These start a program, are public factories, or are created by a library. They pass the time on. ChildProcesses compares it with the starts of real processes. */
     @Test
     void onlyEntryPointsChooseTheMachinesTime() {
         assertThat(PRODUCT)
@@ -90,7 +90,9 @@ final class ClockRulesTest {
                         "LogQueue",
                         "PeerRpcFactory",
                         "ProcessEnvironment",
+                        "Coordinator",
                         "CoordinatorBuilder",
+                        "ChildProcesses",
                         "FencingVerifier",
                         "VerificationKeys",
                         "CoordinatorAutoConfiguration",

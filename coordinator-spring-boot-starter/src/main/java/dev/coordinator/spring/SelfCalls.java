@@ -50,9 +50,9 @@ final class SelfCalls {
             List.of(PrimaryTask.class, ScheduledJob.class, PrimaryListener.class, PrimaryLifecycle.class);
 
     /** What a method needs, or gives to the methods that it calls. */
-    private record Guard(String pool, boolean isFenced) {
+    private record GuardAdvice(String pool, boolean isFenced) {
 
-        boolean covers(Guard needed) {
+        boolean covers(GuardAdvice needed) {
             return pool.equals(needed.pool) && (isFenced || !needed.isFenced);
         }
     }
@@ -85,7 +85,7 @@ final class SelfCalls {
     static void forEachUnguarded(Class<?> type, BiConsumer<Method, String> action) {
         SelfCalls calls = new SelfCalls(type);
         for (String caller : calls.callees.keySet()) {
-            Optional<Guard> given = calls.guardOfCaller(caller);
+            Optional<GuardAdvice> given = calls.guardOfCaller(caller);
             if (given.isPresent() || calls.isEntry(caller)) {
                 calls.findGuarded(caller, new HashSet<>())
                         .filter(callee -> given.isEmpty()
@@ -139,18 +139,18 @@ final class SelfCalls {
                         && ClassUtils.hasMethod(PrimaryLifecycle.class, method.getName(), method.getParameterTypes()));
     }
 
-    private Optional<Guard> guardOfCaller(String key) {
+    private Optional<GuardAdvice> guardOfCaller(String key) {
         Method method = methods.get(key);
         if (method == null || method.isSynthetic()) {
             return Optional.empty();
         }
         return guardOf(method)
-                .or(() -> isCalledOnPrimary(method) ? Optional.of(new Guard("", false)) : Optional.empty());
+                .or(() -> isCalledOnPrimary(method) ? Optional.of(new GuardAdvice("", false)) : Optional.empty());
     }
 
-    private static Optional<Guard> guardOf(Method method) {
+    private static Optional<GuardAdvice> guardOf(Method method) {
         return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PrimaryOnly.class))
-                .map(annotation -> new Guard(annotation.pool(), annotation.fenced()));
+                .map(annotation -> new GuardAdvice(annotation.pool(), annotation.fenced()));
     }
 
     private Stream<Method> findGuarded(String caller, Set<String> seen) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The lease is held until the processes that a task or a job has started have ended. */
 @EnabledOnOs(OS.LINUX)
+@FullTier("starts programs")
 final class ChildProcessTest {
 
     @RegisterExtension

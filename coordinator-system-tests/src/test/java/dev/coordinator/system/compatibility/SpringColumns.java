@@ -65,7 +65,7 @@ final class SpringColumns {
             method("Spring: fixedDelay", "periodic")
                     .with(HANDOVER.slow(), FAILING_JOB)
                     .with(WorkTrial.of(
-                                    "a standby's skipped run is made up",
+                                    "a new job runs as soon as the standby is primary",
                                     SpringColumns::skippedRun,
                                     DUE_RUN_IS_DONE_OR_REPORTED)
                             .slow())

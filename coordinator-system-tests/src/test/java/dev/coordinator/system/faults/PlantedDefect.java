@@ -28,8 +28,9 @@ enum PlantedDefect {
             Property.CHECKPOINTS_HANDED_OVER,
             "coordinator-lease",
             "lease/CheckpointProcessor",
-            "store(pool, after, write.epoch()",
-            "store(pool, write.values().containsKey(\"c1\") ? before.values() : after, write.epoch()"),
+            "store(pool, after, growth, write.epoch()",
+            "store(pool, write.values().containsKey(\"c1\") ? before.values() : after,"
+                    + " write.values().containsKey(\"c1\") ? 0 : growth, write.epoch()"),
     /** Each node answers reads from its own state. */
     STALE_READ(
             Property.LINEARIZABLE_READS,
