@@ -14,6 +14,7 @@ import dev.coordinator.v1.FailingPart;
 import dev.coordinator.v1.JobDescription;
 import dev.coordinator.v1.JobRequests;
 import dev.coordinator.v1.ScheduleText;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -32,6 +33,8 @@ import java.util.stream.Stream;
  */
 final class DefaultJobScheduler implements JobScheduler {
 
+    private static final BackgroundLog LOG = new BackgroundLog(DefaultJobScheduler.class);
+    private static final Duration LONG_WAIT = Duration.ofSeconds(10);
     private static final int MAX_FAILING_PARTS = 8;
     private static final int MAX_NAME = 128;
     private static final int MAX_REASON = 256;
@@ -58,6 +61,9 @@ final class DefaultJobScheduler implements JobScheduler {
     private long requestsSeq;
     private long requestsNanos;
     private String reportedAwaitedJob = "";
+    /** When the wait for that job began; empty once it is logged. */
+    private OptionalLong awaitedSinceNanos = OptionalLong.empty();
+
     private List<FailedPart> reportedParts = List.of();
 
     DefaultJobScheduler(JobContext context, WorkReporter reporter) {
@@ -108,6 +114,11 @@ final class DefaultJobScheduler implements JobScheduler {
     @Override
     public void setOpen(boolean isOpen) {
         gate.setOpen(isOpen);
+    }
+
+    @Override
+    public boolean mayWork(Epoch epoch) {
+        return gate.mayWork(epoch);
     }
 
     @Override
@@ -205,7 +216,15 @@ final class DefaultJobScheduler implements JobScheduler {
                 : JobReportLimits.firstOf(awaited.getFirst().subject().name(), MAX_NAME);
         if (!name.equals(reportedAwaitedJob)) {
             reportedAwaitedJob = name;
+            awaitedSinceNanos = OptionalLong.of(context.time().nanoTime());
             reporter.update(report -> report.setAwaitedJob(name));
+        }
+        if (!name.isEmpty()
+                && awaitedSinceNanos.isPresent()
+                && context.time().since(awaitedSinceNanos.getAsLong()).compareTo(LONG_WAIT) >= 0
+                && gate.delaysMove()) {
+            awaitedSinceNanos = OptionalLong.empty();
+            LOG.log(Level.WARNING, "{0} has had to stop for 10 s, but waits for the job {1}", context.instance(), name);
         }
     }
 

@@ -556,7 +556,9 @@ final class DefaultMembership
     @Override
     public Optional<StandbyReason> stopReason(Epoch epoch) {
         if (canStart(epoch)) {
-            return Optional.empty();
+            boolean isAsked =
+                    runGate.asksToEnd() && taskRunners.stream().noneMatch(PrimaryTaskRunner::isRunningOnCurrentThread);
+            return isAsked ? Optional.of(StandbyReason.STEP_DOWN) : Optional.empty();
         }
         // Without a request to stop, the lease has run out before the event loop has noticed it.
         boolean isLatest = snapshot.checkpoints().epoch() == epoch.number();

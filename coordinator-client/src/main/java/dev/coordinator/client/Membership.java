@@ -275,7 +275,8 @@ public interface Membership extends AutoCloseable {
 
     /**
      * Returns why the work of this epoch must stop; empty while it may continue. An interrupted task can ask this to
-     * decide whether it still has time to finish its batch. Needs no network.
+     * decide whether it still has time to finish its batch. A long run of a job can ask it too, and end early for a
+     * move that waits for it. Needs no network.
      *
      * <p>The result is the first reason that arose, the one that {@link PrimaryListener#onStandby} receives. The lease
      * may have ended since then: ask {@link #isPrimary()}. The default implementation, which the client overrides,

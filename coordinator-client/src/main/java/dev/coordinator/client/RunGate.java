@@ -133,6 +133,20 @@ final class RunGate {
                 : !Collections.disjoint(running, beforeMove.orElse(Set.of()));
     }
 
+    /** Whether the work of this epoch continues, also while a move waits for runs. */
+    boolean mayWork(Epoch epoch) {
+        return startable.get().filter(epoch::equals).isPresent();
+    }
+
+    /** Whether a move waits for earlier runs, unless this is the thread of a run that it has admitted since. */
+    synchronized boolean asksToEnd() {
+        Set<Run> awaited = beforeMove.orElse(Set.of());
+        return requests.getRunsAtStop() == RunsAtStop.RUNS_AT_STOP_FINISH
+                && !requests.getGivesWay()
+                && delaysMove()
+                && running.stream().filter(Run::isOnCurrentThread).allMatch(awaited::contains);
+    }
+
     private boolean isUrgent() {
         return requests.getRunsAtStop() == RunsAtStop.RUNS_AT_STOP_INTERRUPT;
     }

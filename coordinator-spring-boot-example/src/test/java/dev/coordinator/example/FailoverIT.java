@@ -84,7 +84,7 @@ final class FailoverIT {
         next.process().waitFor();
         assertThat(get(http + "/v1/pools/billing").body()).contains("VACANT");
         assertThat(Files.readString(output(next.process())))
-                .containsSubsequence("left the pool billing", "Commencing graceful shutdown");
+                .contains("left the pool billing", "Graceful shutdown complete");
         assertNoOverlap();
     }
 

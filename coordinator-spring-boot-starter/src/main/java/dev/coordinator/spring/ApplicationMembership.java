@@ -208,7 +208,7 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
 
     boolean mayWork(Epoch epoch) {
         return leftBy.isEmpty()
-                && joined.filter(membership -> membership.stopReason(epoch).isEmpty())
+                && joined.filter(membership -> JobScheduler.of(membership).mayWork(epoch))
                         .isPresent();
     }
 

@@ -6,6 +6,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.client.JobRun;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Schedule;
@@ -62,6 +63,29 @@ final class JobMoveTest {
         assertThat(events).containsExactly("work", "finished", "work stopped");
         assertThat(b.isPrimary()).isTrue();
         assertThat(cluster.checkpoints("billing").get("job/report")).contains("\"result\":\"ok\"");
+    }
+
+    @Test
+    void onlyTheRunsThatAMoveWaitsForAreAskedToEnd() {
+        a.schedule("report", ofHours(1), () -> {
+            cluster.sleep(ofSeconds(10));
+            events.add("report: " + a.stopReason(JobRun.current().epoch()));
+        });
+        a.schedule(
+                "tick",
+                "* * * * * *",
+                () -> a.stopReason(JobRun.current().epoch()).ifPresent(_ -> ticks.incrementAndGet()));
+        a.whilePrimary(epoch -> {
+            cluster.sleep(ofSeconds(5));
+            events.add("task: " + a.stopReason(epoch));
+        });
+        cluster.advance(ofMillis(1_500));
+
+        switchOver();
+        cluster.advance(ofSeconds(15));
+
+        assertThat(events).containsExactly("task: Optional.empty", "report: Optional[STEP_DOWN]");
+        assertThat(ticks).hasValue(0);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.coordinator.client.internal.job;
 
+import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.ElectionVeto;
@@ -48,6 +49,9 @@ public interface JobScheduler {
 
     /** While the scheduler isn't open, no job starts. Calls are still admitted. It is open at first. */
     void setOpen(boolean isOpen);
+
+    /** Whether the work of this epoch continues. Unlike {@link Membership#stopReason}, it ignores a move that waits for runs. */
+    boolean mayWork(Epoch epoch);
 
     /** Completes when the runs and calls that are in progress now have ended. */
     CompletableFuture<Void> runsEnded();
