@@ -199,6 +199,7 @@ final class ManualExamplesIT {
         List<Example> examples = new ArrayList<>();
         List<Path> pages = new ArrayList<>(pages());
         pages.add(DOCS.resolve("reference/http-details.md"));
+        pages.add(DOCS.resolve("reference/job-protocol.md"));
         for (Path page : pages) {
             for (MatchResult found :
                     EXAMPLE.matcher(Files.readString(page)).results().toList()) {
