@@ -2,12 +2,14 @@ package dev.coordinator.client;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.Status;
 import dev.coordinator.client.internal.SimulatedClient.Network;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.CheckpointWriteResult;
+import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveResponse;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
@@ -21,7 +23,7 @@ import java.util.Map;
 
 /**
  * Replacement of the cluster for {@link Coordinator#standalone()}: grants a lease to every instance that is electable.
- * Serves only the stream of check-ins. Used on the event loop only.
+ * Serves single calls too, to which a client turns if a busy JVM has let its first check-in time out. Used on the event loop only.
  */
 final class StandaloneNode implements Network {
 
@@ -48,8 +50,13 @@ final class StandaloneNode implements Network {
             @Override
             public void send(byte[] request) {
                 try {
-                    responses.received(
-                            respond(SessionRequest.parseFrom(request)).toByteArray());
+                    if (method.equals(LeaseServiceGrpc.getSessionMethod().getFullMethodName())) {
+                        responses.received(
+                                respond(SessionRequest.parseFrom(request)).toByteArray());
+                    } else {
+                        responses.received(respondToCall(method, request));
+                        responses.ended(Status.getDefaultInstance().toByteArray());
+                    }
                 } catch (InvalidProtocolBufferException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -58,6 +65,12 @@ final class StandaloneNode implements Network {
             @Override
             public void cancel() {}
         };
+    }
+
+    private byte[] respondToCall(String method, byte[] request) throws InvalidProtocolBufferException {
+        return method.equals(LeaseServiceGrpc.getCheckInMethod().getFullMethodName())
+                ? checkIn(CheckInRequest.parseFrom(request)).build().toByteArray()
+                : LeaveResponse.getDefaultInstance().toByteArray();
     }
 
     private SessionResponse respond(SessionRequest request) {
