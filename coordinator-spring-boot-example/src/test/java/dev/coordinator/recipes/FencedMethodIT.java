@@ -303,7 +303,7 @@ final class FencedMethodIT {
         return pool;
     }
 
-    /** Returns a pool whose connections stand still before this method, if its arguments contain the text. */
+    /** Returns a pool whose connections pause at this method, if its arguments contain the text. */
     private DataSource pausingAt(String method, String text) {
         HikariDataSource pool = pool();
         pool.setDataSource(new DriverManagerDataSource(url) {

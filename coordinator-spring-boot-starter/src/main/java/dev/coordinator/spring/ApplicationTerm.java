@@ -123,7 +123,7 @@ final class ApplicationTerm {
         return stage != Stage.CLOSED && pool.holds(epoch);
     }
 
-    /** Returns whether the term was before this stage. */
+    /** Advances the term to this stage. Returns false if it has reached that stage already. */
     private boolean reach(Stage next) {
         synchronized (this) {
             if (stage.compareTo(next) >= 0) {

@@ -47,7 +47,7 @@ public interface JobScheduler {
     /** Begins a guarded call on this thread, which has no record; empty if no run is admitted now. */
     Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit);
 
-    /** While the scheduler isn't open, no job starts. Calls are still admitted. It is open at first. */
+    /** Sets whether jobs may start; the default is true. Calls are admitted in either case. */
     void setOpen(boolean isOpen);
 
     /** Whether the work of this epoch continues. Unlike {@link Membership#stopReason}, it ignores a move that waits for runs. */
