@@ -128,8 +128,7 @@ final class DoubtRulesTest {
     }
 
     private CommandResult.CheckInResult checkIn(String id, ReportedJobs report, boolean releases) {
-        return (CommandResult.CheckInResult) apply(TestCommands.withJobs(
-                new Command.CheckIn(
+        return (CommandResult.CheckInResult) apply(new Command.CheckIn(
                         POOL,
                         new InstanceId(id),
                         new IncarnationId(1),
@@ -139,8 +138,8 @@ final class DoubtRulesTest {
                         InstanceAttributes.DEFAULT.withPriority("cba".indexOf(id)),
                         Command.ReportedEpoch.UNSPECIFIED,
                         releases,
-                        true),
-                report));
+                        true)
+                .withJobs(report));
     }
 
     private CommandResult apply(Command command) {

@@ -67,8 +67,7 @@ final class GiveWayTest {
         scenario.at(50_000);
         ReportedJobs.ReportedProblem refusal =
                 new ReportedJobs.ReportedProblem(ReportedJobs.ProblemKind.START_REFUSED, "no gate");
-        scenario.does(
-                TestCommands.withJobs(scenario.c.checkIn(), new ReportedJobs(List.of(), List.of(), List.of(refusal))));
+        scenario.does(scenario.c.checkIn().withJobs(new ReportedJobs(List.of(), List.of(), List.of(refusal))));
 
         scenario.a.failing(JOB).holding(1).checksIn().isPrimary(1);
         assertThat(scenario.view().givingWay().hasSuccessor()).isFalse();

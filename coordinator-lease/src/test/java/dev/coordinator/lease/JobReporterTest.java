@@ -42,7 +42,7 @@ final class JobReporterTest {
                 Optional.of(pool.a.id()),
                 OptionalInt.empty(),
                 "");
-        pool.does(TestCommands.withJobs(pool.b.checkIn(), new ReportedJobs(List.of(), List.of(event), List.of())));
+        pool.does(pool.b.checkIn().withJobs(new ReportedJobs(List.of(), List.of(event), List.of())));
         return pool.lastChange();
     }
 }

@@ -18,7 +18,6 @@ import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RoleReason;
 import dev.coordinator.lease.RulesVersion;
-import dev.coordinator.lease.TestCommands;
 import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.v1.WorkReport;
@@ -284,20 +283,19 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
                                 .toList()));
         submit(
                 request.seq(),
-                TestCommands.withJobs(
-                        new Command.CheckIn(
-                                        pool,
-                                        id,
-                                        incarnation,
-                                        predecessors,
-                                        request.nonce(),
-                                        request.seq(),
-                                        instanceAttributes,
-                                        reportedEpoch,
-                                        request.release(),
-                                        true)
-                                .withWrite(unanswered),
-                        jobReport(request.seq())));
+                new Command.CheckIn(
+                                pool,
+                                id,
+                                incarnation,
+                                predecessors,
+                                request.nonce(),
+                                request.seq(),
+                                instanceAttributes,
+                                reportedEpoch,
+                                request.release(),
+                                true)
+                        .withWrite(unanswered)
+                        .withJobs(jobReport(request.seq())));
     }
 
     private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {
