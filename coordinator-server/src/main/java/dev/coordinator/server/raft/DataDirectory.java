@@ -248,7 +248,8 @@ public final class DataDirectory implements Closeable {
         return hasRun(root);
     }
 
-    static boolean hasRun(Path root) {
+    /** Whether a node has ever started on the directory. */
+    public static boolean hasRun(Path root) {
         return Files.exists(root.resolve(STARTED_MARKER));
     }
 

@@ -223,7 +223,7 @@ final class NodeConfigurator {
         }
         files.write(text, replaces, user, out);
         if (!replaces
-                && DataDirectory.hasData(INSTALLED_DATA)
+                && DataDirectory.hasRun(INSTALLED_DATA)
                 && !directory.equals(INSTALLED_DATA)
                 && configFile.equals(DEFAULT_CONFIG_FILE)) {
             boolean isEmptyCluster = isNew && !join && backup == null;
