@@ -131,7 +131,7 @@ final class FreedWork {
             return Optional.empty();
         }
         return Optional.of(
-                "What no lease controls any more stays off at a boot. If no other host runs it, enable it with: "
+                "This work has no lease any more, so it was disabled. If no other host runs it, enable it with: "
                         + String.join("; ", undoCommands));
     }
 }

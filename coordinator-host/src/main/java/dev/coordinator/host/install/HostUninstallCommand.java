@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 public final class HostUninstallCommand extends CliCommand {
 
     private static final String LEFTOVERS_REMOVED =
-            "Removed what an earlier installation has left. No lease controls that work any more.";
+            "Removed what an earlier installation has left. That work has no lease any more.";
 
     @Mixin
     private final ServiceOptions serviceOptions = new ServiceOptions();

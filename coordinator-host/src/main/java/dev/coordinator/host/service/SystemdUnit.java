@@ -244,8 +244,8 @@ final class SystemdUnit implements GroupMember {
                 "timer=" + unit,
                 unit
                         + " is a timer, and each host remembers only its own runs. So a move can repeat a run, or lose one",
-                "Disable it, and install its job with --crontab, with the user and the variables of " + service
-                        + ". Its line is ["
+                "Disable it, and install its job with --crontab. With --pool, that crontab runs where this group runs."
+                        + " Give it the user and the variables of " + service + ". Its line is ["
                         + TimerAsCrontab.line(timer, commands.run("systemctl", "cat", "--", service)) + "]"));
     }
 
