@@ -7,7 +7,6 @@ import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.cron.Crontab.RejectedLine;
 import dev.coordinator.host.guard.CommandInspection;
 import dev.coordinator.host.guard.Daemons;
-import dev.coordinator.host.guard.DelegatedWork;
 import dev.coordinator.host.run.RunSettings;
 import dev.coordinator.job.internal.CronLine;
 import dev.coordinator.job.internal.JobSchedule;
@@ -311,7 +310,8 @@ final class CrontabParser {
             case "MAILTO", "MAILFROM" ->
                 warnIf(
                         !value.isEmpty(),
-                        name + " has no effect: the output of jobs goes to the log, and webhooks report failed runs");
+                        name
+                                + " has no effect: the output of jobs goes to the log, and the timer for messages reports failed runs");
             case "RANDOM_DELAY" -> warn("RANDOM_DELAY has no effect: jobs start at their due time");
             case "TZ" ->
                 warnIf(
@@ -374,7 +374,6 @@ final class CrontabParser {
                 daemons.isEmpty() && CommandInspection.disguisesWork(parts.getFirst()),
                 "work that & or &> starts with setsid -w or su -p looks like a daemon. So a daemon that this line starts"
                         + " is taken for work, and is stopped with the lease");
-        DelegatedWork.warningFor(parts.getFirst()).ifPresent(this::warn);
         require(entries.size() < MAX_JOBS, "a crontab may have at most " + MAX_JOBS + " jobs");
         name.ifPresent(this::claim);
         entries.add(new CrontabEntry(

@@ -1,67 +1,70 @@
 package dev.coordinator.host.guard;
 
 import dev.coordinator.command.Risk;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Search of a command for programs that only ask another daemon to do the work. No guard can stop that work. */
+/** Search of a command for the start of a container or unit. Another daemon runs those, so no guard can stop them. */
 public final class DelegatedWork {
 
     /** The value of {@code --accept}. */
     public static final String RISK = "delegated-work";
 
-    /** Programs that never do the work themselves. */
-    private static final Pattern CLIENT = Pattern.compile("(?:.*/)?((?:docker|podman)(?:-compose)?|systemctl)");
+    /** One argument of a command, with its quotes. */
+    private static final String WORD = "(?:[^\\s;&|'\"]++|'[^']*+'|\"[^\"]*+\")++";
+
+    /** Programs and keywords that are followed by a command. */
+    private static final String WRAPPER =
+            "\\b(?:sudo|doas|runuser|env|exec|nice|ionice|nohup|setsid|time|timeout|flock|chronic|xargs|if|then|else|do)";
 
     /** Where the name of a program stands: at the start, after an operator or {@code -c}, or after a wrapper and its arguments. */
-    private static final String BEFORE_PROGRAM = "(?:^|[;&|(`\\n]|\\s-[a-z]{0,3}c\\s++['\"]?"
-            + "|\\b(?:sudo|runuser|exec|env|nice|ionice|nohup|setsid|timeout|flock|chronic|then|else|do)\\s(?:[^;&|'\"]{0,200}?\\s)??)"
-            + "\\s*+(?:\\w++=\\S*+\\s++){0,8}(?:/(?:[\\w.-]++/){0,8})?";
+    private static final String BEFORE_PROGRAM = "(?:^|[;&|({!`\\n]|\\s-[a-z]{0,3}c\\s++['\"]?|" + WRAPPER + "\\s++(?:"
+            + WORD + "\\s++){0,12}?)\\s*+(?:\\w++=(?:" + WORD + ")?\\s++){0,8}(?:[\\w.-]*+/){0,12}";
 
-    private static final String STARTS_WORK = "(?=\\s(?:[^;&|]{0,200}?\\s)?(?:run|exec|start|restart|up)\\b)";
+    /** What stands between a program and its verb, such as {@code compose -f app.yml}. */
+    private static final String BEFORE_VERB =
+            "(?:\\s++(?:compose|container|pod|-" + WORD + "(?:\\s++(?!-|exec\\b)" + WORD + ")??)){0,12}\\s++";
 
-    private static final Pattern DELEGATION = Pattern.compile(BEFORE_PROGRAM
-            + "((?:docker|docker-compose|podman|nerdctl|kubectl|systemctl|service|supervisorctl|pm2)" + STARTS_WORK
-            + "|(?:ssh|systemd-run|at|batch|tmux)(?=\\s|$))");
+    private static final String ENGINE = "(?:(?:docker|podman)(?:-compose)?|nerdctl)" + BEFORE_VERB;
 
-    private static final String FOR_A_SERVICE = "For a service, use: coordctl install FILE --unit UNIT";
-    private static final String FOR_A_CONTAINER = "For a container, use: coordctl install FILE --container NAME";
+    private static final String START = ENGINE + "(?:run|start|restart|up)"
+            + "|systemctl" + BEFORE_VERB + "(?:start|restart|reload-or-restart|enable(?=[^;&|]*\\s--now))"
+            + "|service\\s++" + WORD + "\\s++(?:start|restart)"
+            + "|systemd-run";
+
+    /** Its arguments are a command for another place, so the search skips them. */
+    private static final String ELSEWHERE = "(?:ssh|" + ENGINE + "exec)(?:\\h++" + WORD + ")++";
+
+    private static final Pattern COMMAND =
+            Pattern.compile(BEFORE_PROGRAM + "(?:" + ELSEWHERE + "|(" + START + ")(?![\\w.-]))");
 
     private DelegatedWork() {}
 
-    /** Returns the risk if the program itself is such a client. That is a fact, while the search of a command is a guess. */
-    public static Optional<Risk> riskOf(String program) {
-        Matcher client = CLIENT.matcher(program);
-        if (!client.matches()) {
-            return Optional.empty();
-        }
-        String name = client.group(1);
-        String remedy = name.equals("systemctl")
-                ? FOR_A_SERVICE
-                : FOR_A_CONTAINER + ". For a project, use: coordctl install FILE --compose FOLDER";
-        return Optional.of(new Risk(RISK, harmOf(name), remedy));
+    /** For a program and its arguments. */
+    public static Optional<Risk> riskOf(List<String> command) {
+        return riskOf(command.stream().map(DelegatedWork::quoted).collect(Collectors.joining(" ")));
     }
 
-    /** Returns a warning, as a sentence without its full stop; empty if the command names no such program. */
-    public static Optional<String> warningFor(String command) {
-        return DELEGATION
-                .matcher(command)
+    /** For a command of the shell. The risk quotes no argument, because that may be a password. */
+    public static Optional<Risk> riskOf(String command) {
+        return COMMAND.matcher(command)
                 .results()
+                .map(match -> match.group(1))
+                .filter(Objects::nonNull)
                 .findFirst()
-                .map(match -> harmOf(match.group(1)) + remedyFor(match.group(1)));
+                .map(start -> new Risk(
+                        RISK,
+                        "What " + start.split("\\s", 2)[0]
+                                + " starts is not stopped with the lease, so it can run on two" + " hosts at once",
+                        "Put it under a lease with coordctl install and --compose, --container or --unit. A job can"
+                                + " then use docker exec"));
     }
 
-    private static String harmOf(String program) {
-        return program + " lets another process do the work. That work is not stopped with the lease, so it can run on"
-                + " two hosts at once";
-    }
-
-    private static String remedyFor(String program) {
-        return switch (program) {
-            case "systemctl", "service" -> ". " + FOR_A_SERVICE;
-            case "docker", "docker-compose", "podman" -> ". " + FOR_A_CONTAINER;
-            default -> "";
-        };
+    private static String quoted(String word) {
+        String quote = word.contains("\"") ? "'" : "\"";
+        return word.matches("[^\\s;&|'\"]+") ? word : quote + word + quote;
     }
 }

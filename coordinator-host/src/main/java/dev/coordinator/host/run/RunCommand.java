@@ -241,9 +241,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private List<Risk> risks() {
-        return command.isEmpty()
-                ? List.of()
-                : DelegatedWork.riskOf(command.getFirst()).stream().toList();
+        return DelegatedWork.riskOf(command).stream().toList();
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
@@ -294,10 +292,6 @@ public final class RunCommand extends CliCommand implements UnitCommand {
             unit = UnitNotifier.open(context::environmentVariable, log.get()::alert, context.time());
         }
         Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
-        if (!accept.names().contains(DelegatedWork.RISK)) {
-            DelegatedWork.warningFor(String.join(" ", command))
-                    .ifPresent(warning -> log.get().alert("Warning: " + warning + "."));
-        }
         Path root = StateRoots.of(context).usable(wanted, pool, instance, this::report);
         if (!root.equals(wanted)) {
             setup = setup(root, job, budget);

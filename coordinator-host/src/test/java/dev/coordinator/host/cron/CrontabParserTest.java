@@ -241,8 +241,7 @@ final class CrontabParserTest {
         assertThat(crontab.warnings())
                 .satisfiesExactly(
                         dropped -> assertThat(dropped).startsWith("line 5: the declaration of daemons is not used"),
-                        invalid -> assertThat(invalid).startsWith("line 7: this comment declares nothing"),
-                        delegated -> assertThat(delegated).startsWith("line 8: ssh lets another process"));
+                        invalid -> assertThat(invalid).startsWith("line 7: this comment declares nothing"));
     }
 
     @Test

@@ -13,41 +13,63 @@ final class DelegatedWorkTest {
     @ParameterizedTest
     @CsvSource(delimiter = '#', quoteCharacter = '~', commentCharacter = '%', textBlock = """
             docker # docker run --rm report
-            docker # cd /srv && /usr/bin/docker compose -f app.yml exec -T web rake
-            docker # flock -n /tmp/lock docker exec db backup
+            docker # cd /srv && /usr/bin/docker compose -f app.yml --profile all up -d
+            docker # flock -n /tmp/lock ./docker container start db
+            docker # env A="b c" docker -H unix:///run/other.sock restart db
+            docker # docker ps -q | xargs docker restart
+            docker # docker exec db dump && docker run upload
+            docker # ssh backup 'mkdir a; ls' || { docker start spare; }
+            docker-compose # sudo -u shop docker-compose run --rm web rake
             podman # TZ=UTC podman start -a report
             systemctl # sudo -u root systemctl start --wait orders.service
+            systemctl # systemctl --user enable --now orders
             service # sh -c 'service nginx restart'
-            systemd-run # sh -c systemd-run --wait report
-            ssh # tar c /srv | ssh backup 'cat >srv.tar'
-            at # echo report | at now + 1 minute
-            tmux # tmux new -d report
+            systemd-run # bash -ec "systemd-run --wait report"
             """)
-    void namesTheProgramThatHandsTheWorkOver(String program, String command) {
-        assertThat(DelegatedWork.warningFor(command).orElseThrow()).startsWith(program + " lets");
+    void theStartOfAContainerOrUnitIsARisk(String program, String command) {
+        assertThat(DelegatedWork.riskOf(command).orElseThrow().describe())
+                .startsWith("What " + program + " starts")
+                .endsWith("--accept delegated-work");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "echo \"at noon\"",
-                "report --at 5",
+                "docker exec web npm run report",
+                "cd /srv && sudo docker compose -f app.yml exec -T web rake start | gzip >out",
+                "docker compose --verbose exec run report",
+                "docker exec web sh -c 'cd /app && service worker restart'",
+                "tar c /srv | ssh backup 'cat >srv.tar; sudo systemctl restart index'",
+                "sudo ssh backup sudo docker run report",
                 "docker system prune -f",
+                "docker logs web | grep start",
+                "docker compose pull",
                 "systemctl reload nginx",
-                "ssh-keygen -R host",
-                "cat /etc/ssh/config",
+                "systemctl is-active start.service",
+                "systemctl enable orders",
+                "echo docker run",
                 "/opt/docker/report run",
-                "php artisan batch"
+                "my-docker run",
+                "service-check web start"
             })
-    void passesOtherCommands(String command) {
-        assertThat(DelegatedWork.warningFor(command)).isEmpty();
+    void otherCommandsAreNone(String command) {
+        assertThat(DelegatedWork.riskOf(command)).isEmpty();
     }
 
     @Test
-    void onlyTheClientItselfIsARisk() {
-        assertThat(List.of("docker", "/usr/bin/podman", "docker-compose", "systemctl"))
-                .allMatch(program -> DelegatedWork.riskOf(program).isPresent());
-        assertThat(List.of("dockerd", "/opt/docker/report", "sh", "my-docker"))
-                .allMatch(program -> DelegatedWork.riskOf(program).isEmpty());
+    void theArgumentsOfAProgramKeepTheirBounds() {
+        assertThat(DelegatedWork.riskOf(List.of("sh", "-c", "cd shop && docker compose up -d")))
+                .isPresent();
+        assertThat(DelegatedWork.riskOf(List.of("env", "A=b c", "docker", "run", "report")))
+                .isPresent();
+        assertThat(DelegatedWork.riskOf(List.of("ssh", "backup", "cd shop && docker compose up -d")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a ", "sudo ", "docker -a b ", "ssh '", "(", "a/", "a=b "})
+    void theLongestLineOfACrontabIsSearchedToItsEnd(String piece) {
+        assertThat(DelegatedWork.riskOf(piece.repeat(32_000 / piece.length()) + "; docker run a"))
+                .isPresent();
     }
 }

@@ -98,11 +98,17 @@ final class FailedUnitIT {
     void aUnitWhoseProgramIsDockerKeepsRunningAndIsAProblemUntilThatIsDeclared(String accepted, boolean isProblem)
             throws Exception {
         Path started = cluster.file(accepted + ".started");
-        Path standIn = Files.writeString(cluster.file("docker"), "#!/bin/sh\ntouch \"$1\"; exec sleep 120\n");
+        Path standIn = Files.writeString(cluster.file("docker"), "#!/bin/sh\ntouch \"$2\"; exec sleep 120\n");
         assertThat(standIn.toFile().setExecutable(true)).isTrue();
 
         Process unit = startUnit(
-                "run", "--pool=" + accepted, "--accept=" + accepted, "--", standIn.toString(), started.toString());
+                "run",
+                "--pool=" + accepted,
+                "--accept=" + accepted,
+                "--",
+                standIn.toString(),
+                "run",
+                started.toString());
 
         await("the program").until(() -> Files.exists(started));
         cluster.run("pool", accepted, "-o", "json");
