@@ -89,7 +89,9 @@ final class DebianPackageIT {
                         "coordctl-renew@.service",
                         "coordctl-renew@.timer",
                         "coordctl-run@.service",
-                        "coordctl-service@.service");
+                        "coordctl-service@.service",
+                        "coordinator.slice.d",
+                        "coordinator-.slice.d");
         assertThat(root.resolve("DEBIAN/conffiles")).hasContent("/" + NEEDRESTART);
         assertThat(root.resolve("usr/share/coordinator/host-units")).isNotEmptyFile();
         assertThat(root.resolve("usr/share/coordinator/lib").toFile().list())
