@@ -5,13 +5,16 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.linux.ProcessTable.ProcessStat;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.HostProblemKind;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Report of the daemons that a program has left outside its lease, for the log and as a finding. Safe for use by any thread. */
 public final class DaemonReport {
@@ -20,6 +23,9 @@ public final class DaemonReport {
     private static final int MAX_REMEMBERED = 16;
 
     private static final int MAX_NAMED = 4;
+
+    /** A process that ends sooner is only logged. A mail program detaches for each delivery. */
+    private static final Duration SHORTEST_STAY = Duration.ofSeconds(10);
 
     /**
      * A daemon that the guard has let go.
@@ -59,9 +65,14 @@ public final class DaemonReport {
     private final Membership membership;
     private final Consumer<String> reporter;
     private final Consumer<String> alerts;
+    private final Time time;
+    private final Map<LeftDaemon, Long> seenAtNanos = new LinkedHashMap<>();
+
+    /** Those of the finding. */
     private List<LeftDaemon> daemons = List.of();
 
-    public DaemonReport(Membership membership, Consumer<String> reporter, Consumer<String> alerts) {
+    public DaemonReport(Membership membership, Consumer<String> reporter, Consumer<String> alerts, Time time) {
+        this.time = time;
         this.membership = membership;
         this.reporter = reporter;
         this.alerts = alerts;
@@ -90,22 +101,23 @@ public final class DaemonReport {
     }
 
     private synchronized void remember(LeftDaemon daemon) {
-        update(Stream.concat(daemons.stream(), Stream.of(daemon)));
+        refresh();
+        if (seenAtNanos.size() < MAX_REMEMBERED) {
+            seenAtNanos.putIfAbsent(daemon, time.nanoTime());
+        }
     }
 
     public synchronized boolean hasDaemons() {
-        return !daemons.isEmpty();
+        return !seenAtNanos.isEmpty();
     }
 
     /** Lets the finding follow daemons that have ended or changed their names. To be called periodically. */
     public synchronized void refresh() {
-        update(daemons.stream());
-    }
-
-    private void update(Stream<LeftDaemon> known) {
-        List<LeftDaemon> live = known.flatMap(daemon -> daemon.current().stream())
+        seenAtNanos.keySet().removeIf(daemon -> daemon.current().isEmpty());
+        List<LeftDaemon> live = seenAtNanos.entrySet().stream()
+                .filter(seen -> time.since(seen.getValue()).compareTo(SHORTEST_STAY) >= 0)
+                .flatMap(seen -> seen.getKey().current().stream())
                 .distinct()
-                .limit(MAX_REMEMBERED)
                 .toList();
         if (!live.equals(daemons)) {
             daemons = live;

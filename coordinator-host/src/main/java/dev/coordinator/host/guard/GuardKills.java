@@ -39,7 +39,11 @@ record GuardKills(Optional<Duration> after, Set<Path> cgroups) {
     }
 
     Optional<String> ofProgram() {
-        return after.map(time -> "processes that had not stopped within " + DurationText.rough(time.toMillis()));
+        return after.map(time -> "processes that " + cause(time));
+    }
+
+    private static String cause(Duration time) {
+        return time.isZero() ? "had no time to stop" : "had not stopped within " + DurationText.rough(time.toMillis());
     }
 
     /** The unit of an address has no work to lose. */
@@ -52,8 +56,7 @@ record GuardKills(Optional<Duration> after, Set<Path> cgroups) {
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                after.map(time -> names + ", which had not stopped within " + DurationText.rough(time.toMillis()))
-                        .orElse("the processes that the stop of " + names + " had left behind"));
+        return Optional.of(after.map(time -> names + ", which " + cause(time))
+                .orElse("the processes that the stop of " + names + " had left behind"));
     }
 }

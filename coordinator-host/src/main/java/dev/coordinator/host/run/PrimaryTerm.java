@@ -7,6 +7,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.command.ExitStatus;
 import dev.coordinator.host.guard.DaemonReport;
 import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.host.guard.DisguisedWork;
@@ -44,6 +45,10 @@ final class PrimaryTerm {
 
     /** Longest wait for the cluster to receive a failed start. */
     private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final String LOST_DAEMON = "has left processes behind, which were stopped";
+    private static final String DAEMON_REMEDY =
+            "A server must stay in the foreground. If they should run outside the lease, declare --daemons=keep.";
 
     /** What all terms of an incarnation share. */
     record TermContext(
@@ -196,17 +201,17 @@ final class PrimaryTerm {
         GuardedProcess process = ended.get();
         if (process.exitStatus() != 0) {
             notices.hookFailed("on-primary hook exited with " + process.exitStatus());
-        }
-        if (!process.wasCutOff()) {
-            reportLeftovers("on-primary hook", hook, process);
+        } else if (hasLostDaemon(hook, process)) {
+            alerts.accept("The on-primary hook " + LOST_DAEMON + ". " + DAEMON_REMEDY);
         }
     }
 
-    private void reportLeftovers(String subject, ProcessSpec spec, GuardedProcess ended) {
-        if (spec.daemons() == Daemons.STOP && ended.exitStatus() == 0 && ended.wasBackgroundCutOff()) {
-            alerts.accept("The " + subject + " has left processes behind, which were stopped. A server must stay in"
-                    + " the foreground. If they should run outside the lease, declare --daemons=keep.");
-        }
+    /** Whether it has reported a success, although we had to stop what it has started. */
+    private static boolean hasLostDaemon(ProcessSpec spec, GuardedProcess ended) {
+        return spec.daemons() == Daemons.STOP
+                && ended.exitStatus() == 0
+                && !ended.wasCutOff()
+                && ended.wasBackgroundCutOff();
     }
 
     /** Runs the program, and restarts it if configured. Returns the exit status if the incarnation is to end. */
@@ -226,16 +231,22 @@ final class PrimaryTerm {
                 boolean last = signals.isEnding() && ended.isPresent();
                 return last ? OptionalInt.of(ended.get().exitStatus()) : OptionalInt.empty();
             }
-            int status = ended.orElseThrow().exitStatus();
-            reportLeftovers("program", program, ended.get());
+            boolean hasLostDaemon = hasLostDaemon(program, ended.orElseThrow());
+            int status = hasLostDaemon ? ExitStatus.FAILED.code() : ended.get().exitStatus();
             Duration ranFor = Duration.ofMillis((uptimeClock.hundredths() - started) * 10);
             Optional<Duration> delay = runConfig.restartPolicy().nextDelay(status, ranFor);
-            reporter.accept("The program exited with " + status
+            if (hasLostDaemon) {
+                alerts.accept("The program has failed, because it " + LOST_DAEMON + ". " + DAEMON_REMEDY);
+            }
+            reporter.accept("The program exited with " + ended.get().exitStatus()
                     + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
                             .orElse("."));
             if (delay.isEmpty()) {
                 if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
-                    WorkReporter.of(membership).failedIn(epoch, "the program has exited with " + status);
+                    WorkReporter.of(membership)
+                            .failedIn(
+                                    epoch,
+                                    "the program " + (hasLostDaemon ? LOST_DAEMON : "has exited with " + status));
                 }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
                 return OptionalInt.of(runConfig

@@ -3,6 +3,7 @@ package dev.coordinator.host.run;
 import com.google.common.collect.Comparators;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
+import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.Registration;
@@ -12,6 +13,7 @@ import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.MemberOptions;
+import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.guard.DaemonReport;
 import dev.coordinator.host.guard.DisguisedWork;
@@ -51,7 +53,7 @@ final class Supervisor implements PrimaryListener {
     private Optional<Epoch> released = Optional.empty();
     private Optional<Epoch> served = Optional.empty();
     private StandbyReason standbyReason = StandbyReason.CLOSED;
-    private boolean superseded;
+    private Optional<Successor> successor = Optional.empty();
     private Optional<String> rejection = Optional.empty();
     private Optional<PrimaryTerm> currentTerm = Optional.empty();
     private boolean awaitsLongerLease;
@@ -93,8 +95,8 @@ final class Supervisor implements PrimaryListener {
     }
 
     @Override
-    public synchronized void onSuperseded(Successor successor) {
-        superseded = true;
+    public synchronized void onSuperseded(Successor by) {
+        successor = Optional.of(by);
         wake();
     }
 
@@ -179,13 +181,20 @@ final class Supervisor implements PrimaryListener {
                 pause(timeToRest());
                 status = advance(membership, onIdle, files);
             }
+            successor.ifPresent(this::reportReplacement);
             return status.getAsInt();
         }
     }
 
+    private void reportReplacement(Successor by) {
+        alerts.accept(
+                "Process " + by.incarnation() + (by.address().isEmpty() ? "" : " at " + SanitizedText.of(by.address()))
+                        + " has replaced this one, because it has joined the pool with the same id. Give each its own id or pool.");
+    }
+
     /** Reports the state of this host through the membership, until the registration is closed. Call it before {@link #advance}. */
     synchronized Registration reportTo(Membership membership) {
-        daemonReport = Optional.of(new DaemonReport(membership, reporter, alerts));
+        daemonReport = Optional.of(new DaemonReport(membership, reporter, alerts, time));
         Registration checks = runConfig.readiness().reportTo(membership);
         Registration work = runConfig.work().reportTo(membership);
         return () -> {
@@ -217,12 +226,12 @@ final class Supervisor implements PrimaryListener {
             signals.end();
         }
         return hasEnded(membership)
-                ? OptionalInt.of(superseded ? ExitStatus.SUPERSEDED.code() : signalExitStatus())
+                ? OptionalInt.of(isSuperseded() ? ExitStatus.SUPERSEDED.code() : signalExitStatus())
                 : OptionalInt.empty();
     }
 
     private boolean hasEnded(Membership membership) {
-        return signals.isEnding() || superseded || isJobGone(membership);
+        return signals.isEnding() || isSuperseded() || isJobGone(membership);
     }
 
     private void beginTermIfPossible(Membership membership, ProgramFiles files) {
@@ -330,7 +339,8 @@ final class Supervisor implements PrimaryListener {
 
     /** Why the term of this epoch must end, apart from the deadline of its lease. */
     Optional<StopReason> reasonToStop(Membership membership, Epoch epoch, RunningJobWait jobWait) {
-        if (superseded) {
+        // The lease ends before the listener is notified.
+        if (membership.status().role() == MemberRole.SUPERSEDED) {
             return Optional.of(StopReason.of(StandbyReason.SUPERSEDED));
         }
         if (hasFinishedRuns() || isPostponedSignalDue()) {
@@ -360,7 +370,7 @@ final class Supervisor implements PrimaryListener {
     }
 
     boolean isSuperseded() {
-        return superseded;
+        return successor.isPresent();
     }
 
     static Optional<Lease> held(Membership membership, Epoch epoch) {

@@ -46,6 +46,9 @@ final class TermProcesses {
     /** How long after KILL a process counts as one that can't be stopped, in hundredths of a second. */
     private static final int SURVIVOR_DELAY = 200;
 
+    /** After a success, what is left may end without a signal, as the {@code tee} of a script does. */
+    private static final Duration LEFTOVER_GRACE = Duration.ofSeconds(1);
+
     /** @param onEnd receives whether the work was cut off */
     private record BackgroundRun(GuardedProcess process, BooleanSupplier mustStop, Consumer<Boolean> onEnd) {}
 
@@ -99,8 +102,18 @@ final class TermProcesses {
                 }
                 return Duration.ofNanos(end[0] - time.nanoTime());
             });
+            awaitLeftovers(process);
             finish(process);
         });
+    }
+
+    private void awaitLeftovers(GuardedProcess process) {
+        long start = time.nanoTime();
+        while (process.exitStatus() == 0
+                && process.hasLiveProcess()
+                && mayContinue(process, time.since(start).compareTo(LEFTOVER_GRACE) >= 0)) {
+            pause(POLL_INTERVAL);
+        }
     }
 
     /**

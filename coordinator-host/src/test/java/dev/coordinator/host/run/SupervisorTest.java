@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Member;
+import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.client.Successor;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.host.guard.ProcessSpec;
 import dev.coordinator.host.guard.StopBudgets;
@@ -58,6 +61,7 @@ class SupervisorTest {
     private final List<String> term = Collections.synchronizedList(new ArrayList<>());
     private final ManualTime time = new ManualTime();
     private final AtomicBoolean released = new AtomicBoolean();
+    private volatile MemberRole role = MemberRole.PRIMARY;
 
     /** With a clock of its own, so that its timers don't mix with those of the supervisor. */
     @AutoClose
@@ -182,6 +186,24 @@ class SupervisorTest {
     }
 
     @Test
+    @FullTier(REAL_PROGRAM)
+    void aReplacedInstanceNamesTheCauseAndItsSuccessor() {
+        Supervisor supervisor = supervisor("exec sleep 600", Duration.ofSeconds(1), Time.system());
+        CompletableFuture<Integer> run =
+                supervise(supervisor, () -> role == MemberRole.SUPERSEDED ? Duration.ZERO : Duration.ofMinutes(1));
+        await().until(this::hasStarted);
+
+        role = MemberRole.SUPERSEDED;
+        await().until(this::hasEnded);
+        supervisor.onSuperseded(new Successor(42, "10.0.0.2"));
+
+        assertThat(run).succeedsWithin(PATIENCE).isEqualTo(13);
+        assertThat(String.join("\n", term))
+                .contains("epoch 7: SUPERSEDED", "Process 42 at 10.0.0.2 has replaced this one")
+                .doesNotContain("within 0ms");
+    }
+
+    @Test
     void aRejectionByTheClusterEndsTheSupervisor() {
         Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), time);
 
@@ -259,6 +281,9 @@ class SupervisorTest {
                     }
                     if (method.getName().equals("member")) {
                         return Member.of("orders", "a");
+                    }
+                    if (method.getName().equals("status")) {
+                        return new MemberStatus(role, "", Optional.empty(), List.of(), false, Optional.empty());
                     }
                     if (method.getName().equals("update")) {
                         return null;

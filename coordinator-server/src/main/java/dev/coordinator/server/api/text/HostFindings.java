@@ -64,7 +64,7 @@ record HostFindings(PoolView pool, FindingList found) {
         hostProblem(
                 ProblemKind.DAEMON_STAYS,
                 PoolCheck.DAEMON_STAYS,
-                "",
+                "a daemon was left running outside the lease ",
                 "declare whether it must end with the lease: --daemons=stop or --daemons=keep, or the comment"
                         + " '# daemons: stop' or '# daemons: keep' above the line of a crontab");
         hostProblems(ProblemKind.GUARD_STAND_IN)

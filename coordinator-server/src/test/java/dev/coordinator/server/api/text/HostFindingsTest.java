@@ -60,7 +60,8 @@ final class HostFindingsTest {
 
         assertThat(finding("daemon-stays").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
         assertThat(finding("guard-stand-in").getSeverity()).isEqualTo(Severity.SEVERITY_WARNING);
-        assertThat(finding("daemon-stays").getText()).isEqualTo("on a: reason of a");
+        assertThat(finding("daemon-stays").getText())
+                .isEqualTo("a daemon was left running outside the lease on a: reason of a");
         assertThat(finding("daemon-stays").getRemedy())
                 .contains("--daemons=stop", "--daemons=keep", "# daemons: stop", "# daemons: keep");
         assertThat(finding("guard-stand-in").getText()).contains("outlive the lease", "on a: reason of a");
