@@ -4,6 +4,8 @@ import dev.coordinator.common.net.RemoteAddress;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.server.auth.AccessPolicy.CredentialStatus;
 import dev.coordinator.server.auth.AccessPolicy.GrantedPermissions;
+import dev.coordinator.server.config.Glob;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,6 +38,16 @@ public final class Authentication {
     public boolean isPermitted(RequiredPermission required) {
         CredentialStatus now = currentStatus();
         return now.failure().isEmpty() && now.grantedPermissions().allows(required);
+    }
+
+    /** Patterns of the pools for which the rules in force grant the permission. */
+    public List<String> poolPatterns(Permission permission) {
+        return currentStatus().grantedPermissions().rules().stream()
+                .filter(rule -> rule.permissions().contains(permission))
+                .flatMap(rule -> rule.pools().stream())
+                .map(Glob::toString)
+                .distinct()
+                .toList();
     }
 
     /** Returns the only check-in that the rules in force permit; empty if there are none or several. */

@@ -13,6 +13,7 @@ import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
+import dev.coordinator.v1.CallerRights;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
@@ -89,6 +90,15 @@ public final class Caller {
     /** Returns the only check-in that the caller is permitted; empty if there are several. */
     public Optional<RequiredPermission> onlyCheckIn() {
         return authentication.flatMap(Authentication::onlyCheckIn);
+    }
+
+    /** Empty: access control is off. */
+    public Optional<CallerRights> rights() {
+        return authentication.map(known -> CallerRights.newBuilder()
+                .setPrincipal(known.name())
+                .addAllReadablePools(known.poolPatterns(Permission.READ))
+                .addAllOperablePools(known.poolPatterns(Permission.OPERATE))
+                .build());
     }
 
     public boolean mayRead(String pool) {

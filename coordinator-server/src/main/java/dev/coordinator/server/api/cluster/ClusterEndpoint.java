@@ -136,7 +136,10 @@ public final class ClusterEndpoint {
         } catch (ApiException _) {
             counts = Counts.withoutPools(0, StateUsage.NONE);
         }
-        return response(counts, nodes.peerStatusTracker().lagByNode());
+        StatusResponse.Builder response =
+                response(counts, nodes.peerStatusTracker().lagByNode()).toBuilder();
+        caller.rights().ifPresent(response::setCaller);
+        return response.build();
     }
 
     private ListNodeChangesResponse listNodeChanges(ListNodeChangesRequest request) {

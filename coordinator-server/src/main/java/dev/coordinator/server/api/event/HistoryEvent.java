@@ -166,6 +166,9 @@ record HistoryEvent(
                 .setHost(host)
                 .setOutageMs(outageMillis)
                 .setOngoing(isOngoing);
+        if (!isOngoing) {
+            message.setEndTime(PoolProtoMapper.timestamp(change.wallMillis()));
+        }
         change.job().ifPresent(event -> message.setJob(JobMessages.incident(event)));
         return message.build();
     }

@@ -182,7 +182,7 @@ public record JobStatus(
             readReports();
             checkBackground();
             checkRequestedRun();
-            job.setStartsSoon(startsSoon());
+            job.setStartsSoon(startsSoon()).setWithoutPrimary(pool.primary().isEmpty());
             return new JobStatus(job.build(), troubles, isPaused ? Set.of() : ofLastRun, announced.silentPrimary());
         }
 
@@ -256,10 +256,23 @@ public record JobStatus(
                     .findFirst();
         }
 
+        private Optional<JobEvent> eventOf(JobRun run) {
+            return latest(
+                    each -> !each.background() && each.due() == run.getDue().getSeconds());
+        }
+
+        /** The record of a run says only that it has failed, also if it was stopped. */
+        private JobRun withIncidentKind(JobRun run) {
+            Optional<JobEvent> event = run.getResult() == JobResult.JOB_RESULT_FAILED ? eventOf(run) : Optional.empty();
+            return event.map(found -> run.toBuilder()
+                            .setIncidentKind(JobMessages.incident(found).getKind())
+                            .build())
+                    .orElse(run);
+        }
+
         /** Where and why a run has failed. */
         private String cause(JobRun run) {
-            Optional<JobEvent> event = latest(
-                    each -> !each.background() && each.due() == run.getDue().getSeconds());
+            Optional<JobEvent> event = eventOf(run);
             String reason = event.map(each -> switch (each.outcome()) {
                         case TIMED_OUT -> " at its time limit";
                         case STOPPED -> " because an operator stopped it";
@@ -325,7 +338,8 @@ public record JobStatus(
             JobRun last = !runs.isEmpty() && runs.getFirst().getDue().equals(job.getLastRun())
                     ? runs.removeFirst()
                     : JobRun.newBuilder().setDue(job.getLastRun()).build();
-            job.addRuns(last.toBuilder().setResult(job.getResult())).addAllRuns(runs);
+            runs.addFirst(last.toBuilder().setResult(job.getResult()).build());
+            runs.forEach(run -> job.addRuns(withIncidentKind(run)));
         }
 
         private static JobRun toProto(PastRun past) {

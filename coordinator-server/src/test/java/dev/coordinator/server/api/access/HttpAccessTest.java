@@ -121,6 +121,21 @@ final class HttpAccessTest {
     }
 
     @Test
+    void statusNamesTheCallerAndItsPools() throws Exception {
+        guarded.rules(
+                "principals:",
+                principal("ops", "ops"),
+                "grants:",
+                "  - {to: [ops], may: [read], pools: [\"shop/*\"]}",
+                "  - {to: [ops], may: [operate], pools: [orders]}");
+
+        String status = get("ops", "/v1/cluster/status").body();
+
+        assertThat(status.replaceAll("\\s", "")).contains("""
+                        "caller":{"principal":"ops","readablePools":["shop/*","orders"],"operablePools":["orders"]}""");
+    }
+
+    @Test
     void healthIsPublic() throws Exception {
         assertThat(http.get("/livez").statusCode()).isEqualTo(200);
         assertThat(http.get("/readyz").statusCode()).isEqualTo(200);

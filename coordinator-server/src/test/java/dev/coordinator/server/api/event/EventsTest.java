@@ -73,6 +73,7 @@ final class EventsTest {
         assertThat(dead.getEventsList()).hasSize(20).allSatisfy(event -> {
             assertThat(event.getOutageMs()).isEqualTo(125_000);
             assertThat(event.getTime()).isEqualTo(PoolProtoMapper.timestamp(START + 1_000));
+            assertThat(event.getEndTime()).isEqualTo(PoolProtoMapper.timestamp(START + 126_000));
         });
         assertThat(texts(all().setSeverity(Severity.SEVERITY_PROBLEM).setQuery("P29")))
                 .singleElement()
