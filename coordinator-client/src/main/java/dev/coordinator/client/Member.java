@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.DefaultInstanceId;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -109,7 +110,7 @@ public record Member(
      * @throws IllegalArgumentException if the name of the pool is invalid
      */
     public static Member of(String pool) {
-        return of(pool, DefaultInstanceId.draw());
+        return of(pool, DefaultInstanceId.draw(DefaultInstanceId.placeOf(DefaultInstanceId.hostName(), "")));
     }
 
     /** Returns a copy with another address. */

@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.client.internal.DefaultInstanceId;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -11,8 +12,8 @@ final class DefaultInstanceIdTest {
     @Test
     void anyHostNameGivesAValidId() {
         assertThat(Member.of("billing").instanceId()).matches("[A-Za-z0-9._-]+--[0-9a-f]{6}");
-        assertThat(DefaultInstanceId.placeOf("Jo's Mac.local")).isEqualTo("Jo-s-Mac.local");
-        assertThat(DefaultInstanceId.placeOf("h".repeat(200)) + "--abcdef").hasSize(128);
+        assertThat(DefaultInstanceId.placeOf("Jo's Mac.local", "")).isEqualTo("Jo-s-Mac.local");
+        assertThat(DefaultInstanceId.draw(DefaultInstanceId.placeOf("h".repeat(200), ":80"))).hasSize(128).contains("h:80--");
     }
 
     @Test

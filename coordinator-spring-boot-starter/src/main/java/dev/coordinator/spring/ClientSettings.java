@@ -8,6 +8,7 @@ import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.client.internal.DefaultInstanceId;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.time.Time;
@@ -22,9 +23,6 @@ import org.springframework.core.env.Environment;
 
 /** Applies the settings of an application to the client, with defaults from Spring Boot. */
 final class ClientSettings {
-
-    /** An id has at most 128 characters, with the port and the random part. */
-    private static final int MAX_HOST_IN_ID = 128 - ":65535--xxxxxx".length();
 
     private ClientSettings() {}
 
@@ -109,11 +107,13 @@ final class ClientSettings {
                     "The pool has no name, because neither coordinator.pool nor spring.application.name is set.",
                     "Set spring.application.name to the same name in all instances of the application.");
         }
-        Optional<String> port = Optional.ofNullable(environment.getProperty("local.server.port"));
-        String address = text(properties.address())
-                .orElseGet(() -> port.map(number -> host() + ":" + number).orElse(""));
+        String host = DefaultInstanceId.hostName();
+        Optional<String> port = Optional.ofNullable(environment.getProperty("local.server.port")).map(":"::concat);
+        String address = text(properties.address()).or(() -> port.map(host::concat)).orElse("");
+        // Replicas can have the same host name and port. Only a state directory needs an id that stays.
+        String place = DefaultInstanceId.placeOf(host, port.orElse(""));
         String instanceId = text(properties.instanceId())
-                .orElseGet(() -> defaultId(port, !properties.stateDir().isEmpty()));
+                .orElse(properties.stateDir().isEmpty() ? DefaultInstanceId.draw(place) : place);
         check("coordinator.pool", () -> Member.of(pool, "any"));
         Member member = check("coordinator.instance-id", () -> Member.of(pool, instanceId));
         Member withAddress = check("coordinator.address", () -> member.address(address));
@@ -133,35 +133,8 @@ final class ClientSettings {
         return check("coordinator.state-dir", () -> withLabels.stateDirectory(Path.of(properties.stateDir())));
     }
 
-    /**
-     * Replicas can have the same host name and port, so the id has a random part. A cordon holds for what precedes the
-     * two hyphens. Only a state directory needs an id that stays.
-     */
-    private static String defaultId(Optional<String> port, boolean mustStay) {
-        String host = host().replaceAll("[^A-Za-z0-9._-]", "-");
-        String place = host.substring(0, Math.min(host.length(), MAX_HOST_IN_ID))
-                + port.map(number -> ":" + number).orElse("");
-        return mustStay ? place : place + "--" + UUID.randomUUID().toString().substring(0, 6);
-    }
-
     /** Returns the text of a setting; empty if it isn't set. */
     static Optional<String> text(String setting) {
         return setting.isEmpty() ? Optional.empty() : Optional.of(setting);
-    }
-
-    private static String host() {
-        Optional<String> named = Stream.of("HOSTNAME", "COMPUTERNAME")
-                .flatMap(variable -> Stream.ofNullable(System.getenv(variable)))
-                .filter(name -> !name.isEmpty())
-                .findFirst();
-        return named.orElseGet(() -> {
-            try {
-                return InetAddress.getLocalHost().getHostName();
-            } catch (UnknownHostException e) {
-                throw new SettingException(
-                        "This machine has no host name: " + e.getMessage(),
-                        "Set coordinator.instance-id and coordinator.address.");
-            }
-        });
     }
 }
