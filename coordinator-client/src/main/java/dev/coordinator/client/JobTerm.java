@@ -47,6 +47,7 @@ final class JobTerm {
     private static final int MAX_DELETED_AT_ONCE = 64;
 
     private final Epoch epoch;
+    private final long begin;
     private final JobContext context;
     private final Predicate<String> isUnusedRecord;
     private final JobRecords records = new JobRecords();
@@ -75,6 +76,7 @@ final class JobTerm {
     JobTerm(Epoch epoch, JobContext context, Predicate<String> isUnusedRecord) {
         this.isUnusedRecord = isUnusedRecord;
         this.epoch = epoch;
+        this.begin = context.time().instant().getEpochSecond();
         this.context = context;
     }
 
@@ -231,7 +233,7 @@ final class JobTerm {
 
     /** Adds a job to the batch. Its incidents travel with the write, because the cluster ignores a repetition. */
     private Plan add(JobState state, JobBatch batch, boolean admitsRuns) {
-        JobDefinition job = state.job().definition();
+        JobDefinition job = state.job().definition().inTermOfAge(now - begin);
         boolean mayStart =
                 admitsRuns && !state.mustRecordEnd() && records.values().containsKey(job.checkpoint());
         JobDecision decision = batch.add(job, state.lastRun(), mayStart);

@@ -10,6 +10,8 @@ import dev.coordinator.spring.PrimaryOnly;
 import dev.coordinator.test.TestCluster;
 import dev.coordinator.test.TestClusterExtension;
 import dev.coordinator.testing.PostgresServer;
+import dev.coordinator.job.internal.JobRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,22 +102,27 @@ final class ShedLockMigrationIT {
         assertThat(postgres.sql("SELECT * FROM shedlock")).isEmpty();
     }
 
-    /** Without a record, the next primary can't repeat the run of an old instance. */
+    /** An old instance may have done that run, and has left no record. */
     @Test
-    void onlyTheReleaseWithoutTheOldLockRecordsItsRuns() {
-        start("both", InvoiceJob.class, ShedLock.class, Scheduling.class, HourlyJob.class);
+    void runThatIsDueInAFailoverIsReportedAndNotMadeUp() {
+        start("first", InvoiceJob.class, ShedLock.class, Scheduling.class);
+        start("second", InvoiceJob.class, ShedLock.class, Scheduling.class);
+        pause.resume();
+        cluster.advance(Duration.ofMinutes(59).plusSeconds(50));
 
-        assertThat(cluster.checkpoints("billing")).containsOnlyKeys("job/HourlyJob::run");
+        cluster.crash("first");
+        cluster.advance(Duration.ofMinutes(30));
+
+        assertThat(senders).isEmpty();
+        String record = cluster.checkpoints("billing").getOrDefault("job/InvoiceJob::sendInvoices", "");
+        assertThat(JobRecord.parse(record).orElseThrow().missed().count()).isEqualTo(1);
+
+        cluster.advance(Duration.ofHours(1));
+        assertThat(senders).containsExactly("second");
     }
 
     @EnableScheduling
     static class Scheduling {}
-
-    static class HourlyJob {
-        @Scheduled(cron = "@hourly")
-        @PrimaryOnly
-        void run() {}
-    }
 
     private List<String> sendersWhileTheFirstWorks(Runnable first, Runnable second) {
         CompletableFuture<Void> working = inBackground(first);

@@ -45,8 +45,8 @@ final class GuardedTask extends ScheduledMethodRunnable {
     /** A job has one start at a time. The client has taken an earlier one back. */
     private final AtomicReference<@Nullable Runnable> nextStart = new AtomicReference<>();
 
-    /** Only the first run of a poller waits for a new primary. A late {@code cron} run could repeat one of ShedLock. */
-    private final AtomicBoolean awaitsStart;
+    /** Only the first run of a poller waits for a new primary. */
+    private final AtomicBoolean awaitsStart = new AtomicBoolean(true);
 
     private volatile boolean isRecorded;
 
@@ -63,7 +63,6 @@ final class GuardedTask extends ScheduledMethodRunnable {
         this.beans = beans;
         this.time = CoordinatorAutoConfiguration.timeOf(beans);
         this.guard = SingletonSupplier.of(() -> beans.getBean(MethodGuard.class))::obtain;
-        this.awaitsStart = new AtomicBoolean(scheduled.cron().isEmpty());
     }
 
     MethodSettings settings() {

@@ -50,7 +50,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
 
     @Override
     public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
-        if (offered().isEmpty() || recording() == Recording.LOCKED) {
+        if (offered().isEmpty()) {
             return super.scheduleCronTask(task);
         }
         CronExpression cron = CronExpression.parse(task.getExpression());
@@ -111,10 +111,13 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         ScheduledTask listed = Objects.requireNonNull(unscheduled);
         GuardedTask task = offered().orElseThrow().task();
         MethodSettings settings = task.settings();
+        boolean isSharedWithShedLock =
+                settings.recording() == Recording.LOCKED && schedule instanceof JobSchedule.LocalTimes;
+        Duration catchUp = isSharedWithShedLock ? JobDefinition.OWN_TERM_ONLY : settings.catchUp();
         synchronized (jobs) {
             String name = freeName(settings);
             JobDefinition job =
-                    new JobDefinition(name, schedule, settings.catchUp(), settings.repeatsInterrupted(), text);
+                    new JobDefinition(name, schedule, catchUp, settings.repeatsInterrupted(), text);
             jobs.put(name, new RecordedJob(listed, task.record(job, listed.getTask())));
         }
         return listed;

@@ -49,7 +49,7 @@ record MethodSettings(
         WITH_OPTIONS,
         /** Its schedule decides whether it is a job or a poller. */
         UNNAMED,
-        /** The same, but a record could repeat a {@code cron} run of an instance that only uses ShedLock. */
+        /** The same, but an instance that only uses ShedLock may have done a {@code cron} run that seems to be missed. */
         LOCKED
     }
 

@@ -59,17 +59,6 @@ final class ScheduledMethodsTest {
                 });
     }
 
-    /** As a poller, a daily method would never run if each process begins as a standby, and lasts less than a day. */
-    @Test
-    void methodWithShedLockIsAJobUnlessItHasCron() {
-        application.withBean(Locked.class).run(context -> {
-            advanceUntil(time, () -> !records(context).isEmpty());
-
-            assertThat(records(context)).containsExactly("job/Locked::daily");
-            ManualApplications.close(context, time);
-        });
-    }
-
     /** The primary gives way for such a part. */
     @Test
     void pollerIsAFailingPartFromHalfAMinuteOfFailuresUntilItSucceeds() {
@@ -132,17 +121,5 @@ final class ScheduledMethodsTest {
                 throw new IllegalStateException("wrong password: secret");
             }
         }
-    }
-
-    static class Locked {
-        @Scheduled(fixedDelayString = "P1D")
-        @SchedulerLock
-        @PrimaryOnly
-        void daily() {}
-
-        @Scheduled(cron = "@daily")
-        @SchedulerLock
-        @PrimaryOnly
-        void nightly() {}
     }
 }

@@ -20,6 +20,9 @@ public record JobDefinition(
     public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
     public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
 
+    /** Time to catch up of a job that may also run without a record. Due times from before a term are only reported. */
+    public static final Duration OWN_TERM_ONLY = Duration.ZERO;
+
     /**
      * Returns a job with the default options, for a line as in a crontab that ends with its time zone.
      *
@@ -52,6 +55,13 @@ public record JobDefinition(
      */
     public JobDefinition withOptions(Duration newCatchUp, boolean repeats) {
         return new JobDefinition(name, schedule, checkSeconds("time to catch up", newCatchUp), repeats, scheduleText);
+    }
+
+    /** Returns this job as a primary plans it, whose term has begun so many seconds ago. */
+    public JobDefinition inTermOfAge(long seconds) {
+        return catchUp.equals(OWN_TERM_ONLY)
+                ? new JobDefinition(name, schedule, Duration.ofSeconds(seconds - 1), repeatsInterrupted, scheduleText)
+                : this;
     }
 
     private static Duration checkSeconds(String what, Duration time) {
