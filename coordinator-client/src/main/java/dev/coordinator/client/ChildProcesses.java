@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.job.ProcessWatch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.coordinator.time.Time;
@@ -33,7 +34,7 @@ final class ChildProcesses {
     private final Set<ProcessHandle> processes = ConcurrentHashMap.newKeySet();
 
     /** Begins to watch the work on this thread. */
-    ChildWatch watch() {
+    ProcessWatch watch() {
         return new ChildWatch();
     }
 
@@ -77,21 +78,21 @@ final class ChildProcesses {
     }
 
     /** Watch on one run of a task or a job. */
-    final class ChildWatch {
+    private final class ChildWatch implements ProcessWatch {
 
         private final Optional<Path> list = childrenOfThisThread();
         private final List<String> earlier = listed().toList();
         private final Instant begin = Time.system().instant();
         private volatile boolean wasInterrupted;
 
-        /** Call it before an interrupt: a process that the work then ends no longer shows its children. */
-        void beforeInterrupt() {
+        @Override
+        public void beforeInterrupt() {
             wasInterrupted = true;
             collect();
         }
 
-        /** Call it when the work has returned, before its thread ends. */
-        void collect() {
+        @Override
+        public void collect() {
             List<ProcessHandle> started = started().toList();
             if (!started.isEmpty()) {
                 processes.addAll(started);

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.DeclaredJob;
@@ -109,6 +110,11 @@ final class DefaultJobScheduler implements JobScheduler {
     public Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit) {
         Run.RunSubject call = new Run.RunSubject(name, OptionalLong.empty(), timeLimit);
         return gate.admitted().flatMap(epoch -> gate.begin(epoch, call));
+    }
+
+    @Override
+    public ProcessWatch watchProcesses() {
+        return gate.watchProcesses();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.job.ProcessWatch;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.ProcessExit;
@@ -34,7 +35,7 @@ final class PrimaryTaskRunner implements Registration {
     private Optional<Epoch> latest = Optional.empty();
     private Optional<Epoch> interrupted = Optional.empty();
     private Optional<Thread> running = Optional.empty();
-    private Optional<ChildProcesses.ChildWatch> watch = Optional.empty();
+    private Optional<ProcessWatch> watch = Optional.empty();
     private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
     /** Whether the latest run was asked to stop. */
     private boolean asked;
@@ -127,7 +128,7 @@ final class PrimaryTaskRunner implements Registration {
     }
 
     private void interruptTask() {
-        watch.ifPresent(ChildProcesses.ChildWatch::beforeInterrupt);
+        watch.ifPresent(ProcessWatch::beforeInterrupt);
         running.ifPresent(Thread::interrupt);
     }
 
@@ -136,7 +137,7 @@ final class PrimaryTaskRunner implements Registration {
     }
 
     private synchronized void endWatch() {
-        watch.ifPresent(ChildProcesses.ChildWatch::collect);
+        watch.ifPresent(ProcessWatch::collect);
         watch = Optional.empty();
     }
 

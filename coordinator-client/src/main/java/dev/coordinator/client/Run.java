@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.client.internal.ProcessExit;
 import dev.coordinator.client.internal.job.GuardedRun;
 import java.time.Duration;
@@ -32,7 +33,7 @@ final class Run implements GuardedRun {
     private final RunSubject subject;
     private final Epoch epoch;
     private final long beginNanos;
-    private final ChildProcesses.ChildWatch children;
+    private final ProcessWatch children;
     private final Consumer<Run> onEnd;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -42,7 +43,7 @@ final class Run implements GuardedRun {
     private volatile boolean isPlatformShuttingDown;
     private boolean isEnding;
 
-    Run(RunSubject subject, Epoch epoch, long beginNanos, ChildProcesses.ChildWatch children, Consumer<Run> onEnd) {
+    Run(RunSubject subject, Epoch epoch, long beginNanos, ProcessWatch children, Consumer<Run> onEnd) {
         this.subject = subject;
         this.epoch = epoch;
         this.beginNanos = beginNanos;

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.client.Run.Interruption;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.JobRequests;
@@ -72,7 +73,7 @@ final class RunGate {
 
     /** Begins a run on this thread, if this epoch admits it. */
     Optional<Run> begin(Epoch epoch, Run.RunSubject subject) {
-        ChildProcesses.ChildWatch watch = children.watch();
+        ProcessWatch watch = children.watch();
         synchronized (this) {
             Optional<Epoch> admitted = subject.due().isPresent() ? admittedForJobs() : admitted();
             if (admitted.filter(epoch::equals).isEmpty()) {
@@ -83,6 +84,10 @@ final class RunGate {
             subject.timeLimit().ifPresent(_ -> wake.run());
             return Optional.of(run);
         }
+    }
+
+    ProcessWatch watchProcesses() {
+        return children.watch();
     }
 
     private synchronized void remove(Run run) {

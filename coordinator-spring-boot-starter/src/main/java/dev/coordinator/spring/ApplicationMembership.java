@@ -245,7 +245,7 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
         return joined;
     }
 
-    private Optional<JobScheduler> scheduler() {
+    Optional<JobScheduler> scheduler() {
         return joined.map(JobScheduler::of);
     }
 }

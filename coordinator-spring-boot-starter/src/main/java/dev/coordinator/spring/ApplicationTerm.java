@@ -3,6 +3,7 @@ package dev.coordinator.spring;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.internal.ProcessExit;
+import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +60,7 @@ final class ApplicationTerm {
     private volatile Optional<PartThread> starting = Optional.empty();
     private volatile boolean isAnnounced;
     private volatile Optional<Throwable> stopFailure = Optional.empty();
+    private volatile Optional<ProcessWatch> startedProcesses = Optional.empty();
     private boolean isStartInterrupted;
 
     ApplicationTerm(Epoch epoch, ApplicationMembership pool, TermParts parts, Waits waits, Time time) {
@@ -83,7 +85,7 @@ final class ApplicationTerm {
 
     /** Returns when everything has started, or as soon as this instance has to stop. */
     void start(Consumer<Throwable> onFailure) {
-        starting = Optional.of(launch("coordinator-start-", this::isStartInterrupted, this::startParts, failure -> {
+        starting = Optional.of(launch("coordinator-start-", this::isStartInterrupted, this::startWatched, failure -> {
             if (mayStart()) {
                 onFailure.accept(failure);
             } else {
@@ -92,6 +94,17 @@ final class ApplicationTerm {
             reach(Stage.CLOSED);
         }));
         waits.awaitWhile(() -> stage.compareTo(Stage.PREPARED) < 0 && pool.mayWork(epoch));
+    }
+
+    private void startWatched() {
+        ProcessWatch processes = pool.scheduler().orElseThrow().watchProcesses();
+        startedProcesses = Optional.of(processes);
+        try {
+            startParts();
+        } finally {
+            startedProcesses = Optional.empty();
+            processes.collect();
+        }
     }
 
     private void startParts() {
@@ -164,6 +177,7 @@ final class ApplicationTerm {
     private synchronized void interruptStart() {
         starting.filter(start -> !awaitsThisStop(start.thread())).ifPresent(start -> {
             isStartInterrupted = true;
+            startedProcesses.ifPresent(ProcessWatch::beforeInterrupt);
             start.thread().interrupt();
         });
     }

@@ -10,6 +10,10 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.testing.ManualTime;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -269,6 +273,28 @@ final class StopTest {
 
         assertThat(done).containsExactly("start slow", "begin", "interrupted", "stop slow");
         assertThat(keptLeases).hasSize(fails ? 1 : 0);
+    }
+
+    /** The test's {@code cat} ends when its input is closed. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void leaseIsHeldUntilTheProcessOfABeanHasEnded() {
+        CompletableFuture<Process> started = new CompletableFuture<>();
+        Runnable start = () -> started.complete(assertDoesNotThrow(() -> new ProcessBuilder("cat").start()));
+        withBean("bean", start, () -> {}).run(context -> {
+            Membership membership = context.getBean(Membership.class);
+            try (OutputStream _ = started.get().getOutputStream()) {
+                membership.unelectable("for the test");
+                advanceUntil(time, () -> done.contains("stop bean"));
+                pass(Duration.ofSeconds(5));
+                assertThat(membership.isPrimary()).isTrue();
+            }
+            started.get().waitFor();
+
+            long end = time.nanoTime();
+            advanceUntil(time, () -> !membership.isPrimary());
+            assertThat(time.since(end)).isLessThan(Duration.ofHours(1));
+        });
     }
 
     private void addBeanThatCalls(ConfigurableApplicationContext context, Runnable work) {

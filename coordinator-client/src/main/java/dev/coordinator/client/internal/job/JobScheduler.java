@@ -47,6 +47,9 @@ public interface JobScheduler {
     /** Begins a guarded call on this thread, which has no record; empty if no run is admitted now. */
     Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit);
 
+    /** Begins to watch work on this thread that is no run, such as the start of a bean. */
+    ProcessWatch watchProcesses();
+
     /** Sets whether jobs may start; the default is true. Calls are admitted in either case. */
     void setOpen(boolean isOpen);
 
