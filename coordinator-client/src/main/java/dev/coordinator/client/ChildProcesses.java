@@ -1,8 +1,8 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.job.ProcessWatch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.GuardedRun;
 import dev.coordinator.client.internal.job.JobChannel.ReceivedRequests;
 import dev.coordinator.client.internal.job.JobScheduler;
+import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
 import dev.coordinator.job.internal.JobNames;

@@ -1,9 +1,9 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.DefaultInstanceId;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import dev.coordinator.client.internal.DefaultInstanceId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.job.ProcessWatch;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.ProcessExit;
+import dev.coordinator.client.internal.job.ProcessWatch;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

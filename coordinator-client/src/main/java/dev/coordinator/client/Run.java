@@ -1,8 +1,8 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.client.internal.ProcessExit;
 import dev.coordinator.client.internal.job.GuardedRun;
+import dev.coordinator.client.internal.job.ProcessWatch;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.client.Run.Interruption;
+import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.JobRequests;
 import dev.coordinator.v1.RunsAtStop;

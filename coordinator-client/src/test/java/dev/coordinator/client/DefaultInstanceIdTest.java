@@ -13,7 +13,9 @@ final class DefaultInstanceIdTest {
     void anyHostNameGivesAValidId() {
         assertThat(Member.of("billing").instanceId()).matches("[A-Za-z0-9._-]+--[0-9a-f]{6}");
         assertThat(DefaultInstanceId.placeOf("Jo's Mac.local", "")).isEqualTo("Jo-s-Mac.local");
-        assertThat(DefaultInstanceId.draw(DefaultInstanceId.placeOf("h".repeat(200), ":80"))).hasSize(128).contains("h:80--");
+        assertThat(DefaultInstanceId.draw(DefaultInstanceId.placeOf("h".repeat(200), ":80")))
+                .hasSize(128)
+                .contains("h:80--");
     }
 
     @Test

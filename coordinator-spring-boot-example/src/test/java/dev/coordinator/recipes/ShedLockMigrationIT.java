@@ -4,13 +4,13 @@ import static dev.coordinator.recipes.Instances.inBackground;
 import static dev.coordinator.recipes.Pause.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.recipes.InvoiceJob.Invoices;
 import dev.coordinator.spring.NotPrimaryException;
 import dev.coordinator.spring.PrimaryOnly;
 import dev.coordinator.test.TestCluster;
 import dev.coordinator.test.TestClusterExtension;
 import dev.coordinator.testing.PostgresServer;
-import dev.coordinator.job.internal.JobRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +33,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.scheduling.annotation.Scheduled;
 
 /** Two releases of an application side by side: one with ShedLock only, with both locks, or with Coordinator only. */
 @Timeout(180)

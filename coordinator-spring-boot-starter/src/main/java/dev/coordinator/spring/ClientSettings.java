@@ -12,12 +12,8 @@ import dev.coordinator.client.internal.DefaultInstanceId;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.time.Time;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Stream;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 
@@ -108,8 +104,10 @@ final class ClientSettings {
                     "Set spring.application.name to the same name in all instances of the application.");
         }
         String host = DefaultInstanceId.hostName();
-        Optional<String> port = Optional.ofNullable(environment.getProperty("local.server.port")).map(":"::concat);
-        String address = text(properties.address()).or(() -> port.map(host::concat)).orElse("");
+        Optional<String> port = Optional.ofNullable(environment.getProperty("local.server.port"))
+                .map(":"::concat);
+        String address =
+                text(properties.address()).or(() -> port.map(host::concat)).orElse("");
         // Replicas can have the same host name and port. Only a state directory needs an id that stays.
         String place = DefaultInstanceId.placeOf(host, port.orElse(""));
         String instanceId = text(properties.instanceId())

@@ -116,8 +116,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         Duration catchUp = isSharedWithShedLock ? JobDefinition.OWN_TERM_ONLY : settings.catchUp();
         synchronized (jobs) {
             String name = freeName(settings);
-            JobDefinition job =
-                    new JobDefinition(name, schedule, catchUp, settings.repeatsInterrupted(), text);
+            JobDefinition job = new JobDefinition(name, schedule, catchUp, settings.repeatsInterrupted(), text);
             jobs.put(name, new RecordedJob(listed, task.record(job, listed.getTask())));
         }
         return listed;

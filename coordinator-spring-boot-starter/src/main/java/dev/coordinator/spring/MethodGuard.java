@@ -162,7 +162,8 @@ final class MethodGuard {
                 call.getArguments()[i] = epoch;
             }
         }
-        Object result = method.isFenced() ? fence.call(pool.name(), epoch, call) : call.proceed();
+        // Without a cluster, the epoch is taken from the clock. Its claim would lock a real primary out.
+        Object result = method.isFenced() && !pools.isLocal() ? fence.call(pool.name(), epoch, call) : call.proceed();
         if (result instanceof Future<?> future) {
             waits.await(future, () -> true); // The method is @Async. Spring waits too, but only after the run.
         }

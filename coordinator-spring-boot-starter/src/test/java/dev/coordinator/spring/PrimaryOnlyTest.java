@@ -89,6 +89,21 @@ final class PrimaryOnlyTest {
         });
     }
 
+    /** So a developer's epoch can't lock the real primary out, and tests need no PostgreSQL. */
+    @Test
+    void fencedMethodClaimsNoDatabaseWithoutACluster() {
+        run(
+                Fenced.class,
+                context -> assertThat(context.getBean(Fenced.class).book()).isEqualTo("booked"));
+    }
+
+    static class Fenced {
+        @PrimaryOnly(fenced = true)
+        String book() {
+            return "booked";
+        }
+    }
+
     @Test
     void standbyRejectsACall() {
         run(Jobs.class, context -> {
