@@ -26,7 +26,9 @@ public final class Application implements AutoCloseable {
     public enum Source {
         CLIENT("coordinator-system-tests/src/test/applications/ClientApplication.java", "ClientApplication"),
         KIT("coordinator-system-tests/src/test/applications/KitApplication.java", "KitApplication"),
-        SPRING(".ci/applications/spring/Application.java", "application.Application");
+        SPRING(".ci/applications/spring/Application.java", "application.Application"),
+        SPRING_CRON(
+                "coordinator-system-tests/src/test/applications/CronApplication.java", "application.CronApplication");
 
         private final String file;
         private final String mainClass;
