@@ -1,21 +1,17 @@
 package dev.coordinator.command;
 
-import dev.coordinator.common.work.StartWatch;
-import com.google.common.collect.Comparators;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.command.connection.PoolQueries;
-import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.work.GroupSighting;
-import dev.coordinator.common.work.GroupSighting.SightedState;
 import dev.coordinator.common.work.ReportedWork;
+import dev.coordinator.common.work.StartWatch;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import io.grpc.StatusRuntimeException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -58,7 +54,8 @@ public record ServiceStartWait(String host, Time time, BooleanSupplier isCancell
         do {
             try {
                 if (watch.see(look.get())) {
-                    return new StartVerdict(watch.state(), watch.isSuccess() ? ExitStatus.OK : ExitStatus.FAILED, watch.text());
+                    return new StartVerdict(
+                            watch.state(), watch.isSuccess() ? ExitStatus.OK : ExitStatus.FAILED, watch.text());
                 }
                 seenNanos = time.nanoTime();
             } catch (StatusRuntimeException | ClusterUnavailableException | UncheckedIOException failure) {

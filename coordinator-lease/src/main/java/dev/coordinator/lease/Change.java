@@ -82,6 +82,16 @@ public record Change(
         return trigger.cause();
     }
 
+    /** Whether it is an operator's action, and not only a later result of one. */
+    public boolean isAction() {
+        return switch (cause()) {
+            case REQUESTED, DELETED -> true;
+            case SWITCHOVER -> kind == ChangeKind.DRAINING;
+            case FAILOVER, UNSAFE_NOW -> kind == ChangeKind.DRAINING || kind == ChangeKind.DESIGNATED;
+            default -> false;
+        };
+    }
+
     /** Whether it is a step of a planned handover: the primary was working, and stops in order. */
     public boolean isPlanned() {
         boolean isStep = kind.changesLease() && kind != ChangeKind.DRAIN_CALLED_OFF;

@@ -2,6 +2,7 @@ package dev.coordinator.lease;
 
 import dev.coordinator.lease.Change.ChangeKind;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
@@ -27,6 +28,7 @@ final class ChangeHistory {
     private int grants;
     private int jobEvents;
     private long bytes;
+    private long lastAction;
 
     /** Adds a change; returns the grant that was removed to make room for it, if any. */
     Optional<Change> add(Change change) {
@@ -34,6 +36,7 @@ final class ChangeHistory {
         bytes += StateSize.of(change);
         grants += isGrant(change) ? 1 : 0;
         jobEvents += change.kind().isJobEvent() ? 1 : 0;
+        lastAction = stampAfter(lastAction, change);
         if (grants > MAX_GRANTS) {
             grants--;
             return removeFirst(true);
@@ -58,8 +61,39 @@ final class ChangeHistory {
         changes = new ArrayDeque<>(changes); // A deque never gives up its capacity.
         grants -= isGrant(oldest) ? 1 : 0;
         jobEvents -= oldest.kind().isJobEvent() ? 1 : 0;
-        bytes -= StateSize.of(oldest);
+        noteRemoval(oldest);
         return oldest;
+    }
+
+    private void noteRemoval(Change removed) {
+        bytes -= StateSize.of(removed);
+        if (removed.isAction()) {
+            lastAction = 0;
+            changes.forEach(change -> lastAction = stampAfter(lastAction, change));
+        }
+    }
+
+    /** Stamp of the latest action of an operator; 0: none. It follows from the changes, so it isn't stored. */
+    long lastAction() {
+        return lastAction;
+    }
+
+    /** The actions after the one with this stamp, oldest first. */
+    List<Change> actionsAfter(long seen) {
+        List<Change> later = new ArrayList<>();
+        long stamp = 0;
+        for (Change change : changes) {
+            stamp = stampAfter(stamp, change);
+            if (change.isAction() && stamp > seen) {
+                later.add(change);
+            }
+        }
+        return later;
+    }
+
+    /** The time of an action, but higher than the stamp before it, even if the wall clock hasn't advanced. */
+    private static long stampAfter(long stamp, Change change) {
+        return change.isAction() ? Math.max(stamp + 1, change.wallMillis()) : stamp;
     }
 
     /** Size of all changes. */
@@ -77,7 +111,7 @@ final class ChangeHistory {
             Change change = each.next();
             if (isGrant(change) == grant && !change.kind().isJobEvent()) {
                 each.remove();
-                bytes -= StateSize.of(change);
+                noteRemoval(change);
                 return Optional.of(change);
             }
         }
@@ -95,6 +129,7 @@ final class ChangeHistory {
     void clear() {
         changes = new ArrayDeque<>(2);
         bytes = 0;
+        lastAction = 0;
         grants = 0;
         jobEvents = 0;
     }

@@ -163,7 +163,9 @@ public sealed interface CommandResult {
         /** The request needs a newer version of the rules than the cluster uses. */
         UPGRADE_NOT_FINALIZED,
         /** Another instance would take over than the {@link Precondition} names. */
-        WRONG_SUCCESSOR
+        WRONG_SUCCESSOR,
+        /** An operator has acted on the pool after the action that the {@link Precondition} names. */
+        OPERATOR_HAS_ACTED
     }
 
     /**

@@ -196,6 +196,16 @@ public final class LeaseStateMachine {
         return pools.find(command.pool()).map(pool -> Precondition.metBy(command, pool, time));
     }
 
+    /** The rejection of a command whose precondition doesn't hold now. */
+    public Optional<CommandResult.Rejected> rejectionOf(Command.Conditional command) {
+        return Precondition.rejectionOf(command, pools, time);
+    }
+
+    /** What operators have done to a pool since it had this {@link Precondition#lastAction}, oldest first. */
+    public List<Change> actionsAfter(PoolName name, long lastAction) {
+        return pools.find(name).map(pool -> pool.actionsAfter(lastAction)).orElse(List.of());
+    }
+
     /** All checkpoints of the pool of a check-in; empty unless its sender holds this epoch. */
     public Optional<CheckpointsView> checkpointsForHolder(Command.CheckIn checkIn, long epoch) {
         boolean holdsEpoch = pools.find(checkIn.pool())

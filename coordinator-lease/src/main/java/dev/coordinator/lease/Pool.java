@@ -653,6 +653,15 @@ final class Pool {
         return changeHistory.toList();
     }
 
+    /** See {@link ChangeHistory#lastAction}. */
+    long lastAction() {
+        return changeHistory.lastAction();
+    }
+
+    List<Change> actionsAfter(long stamp) {
+        return changeHistory.actionsAfter(stamp);
+    }
+
     long historyCompleteSinceWallMillis() {
         long forgotten = share.forgottenWallMillis();
         return Math.max(changeHistory.completeSinceWallMillis(), forgotten == 0 ? 0 : forgotten + 1);

@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param maxInstanceLosses number of losses of the instance that was lost most often
  * @param notableInstances instances that may need attention, at most {@link #MAX_NOTABLE} and a primary that is late
  * @param dualClaims the latest dual claims, oldest first
+ * @param lastAction see {@link Precondition#lastAction}
  * @param idle whether all instances have left in order, so that none wants the lease
  * @param crashLoopSinceWallMillis since then, the primary has failed 5 times or restarted 15 times; 0 if it never has
  * @param crashLoopBeganWallMillis the first failure or restart of that crash loop; 0 if the history has lost it
@@ -56,6 +57,7 @@ public record PoolView(
         List<InstanceView> notableInstances,
         List<DualClaim> dualClaims,
         Optional<Change> lastChange,
+        long lastAction,
         boolean idle,
         long crashLoopSinceWallMillis,
         long crashLoopBeganWallMillis,
@@ -126,6 +128,7 @@ public record PoolView(
                 notable,
                 pool.dualClaims(),
                 pool.lastLeaseChange(),
+                pool.lastAction(),
                 pool.isIdle(),
                 pool.crashLoopSinceWallMillis(),
                 pool.crashLoopBeganWallMillis(),

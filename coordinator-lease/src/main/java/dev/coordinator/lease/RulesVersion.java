@@ -77,6 +77,7 @@ public enum RulesVersion {
      * learns that it gives way, and that an operator has changed the checkpoints. A cordon outlasts the restart of an
      * instance with a {@linkplain DefaultIds default id}. No primary gives way to an instance
      * with a failing part. A development cluster can count its epochs from the clock.
+     * A {@link Precondition} can require that no operator has acted.
      */
     V11(11);
 

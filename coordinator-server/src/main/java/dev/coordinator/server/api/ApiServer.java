@@ -155,8 +155,8 @@ public final class ApiServer {
                 security, requestRateLimiter, executors, settings.limits().maxConnections(), time);
         ReplicationErrors errors = new ReplicationErrors(nodes.rosterHolder(), state.status());
         CommandScreen screen = new CommandScreen(state, settings.defaultLease(), security.checkpointWrites());
-        CommandDispatcher commands = new CommandDispatcher(screen, errors, requestRateLimiter, meter);
         QueryExecutor queries = new QueryExecutor(state.stateReader(), errors, time);
+        CommandDispatcher commands = new CommandDispatcher(screen, queries, requestRateLimiter, meter);
         leases = new LeaseEndpoint(
                 new CheckInServices(
                         new CheckInRequestParser(settings.createPools(), meter),

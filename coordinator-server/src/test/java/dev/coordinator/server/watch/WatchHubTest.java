@@ -361,6 +361,7 @@ final class WatchHubTest {
                         List.of(),
                         List.of(),
                         Optional.empty(),
+                        0,
                         false,
                         0,
                         0,

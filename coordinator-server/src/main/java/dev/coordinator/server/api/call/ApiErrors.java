@@ -235,6 +235,7 @@ public final class ApiErrors {
                 failedPrecondition("the instance checks in with an incarnation, so this request needs one too");
             case WRONG_INCARNATION -> failedPrecondition("another incarnation uses this instance id");
             case WRONG_EPOCH -> failedPrecondition("the pool has another epoch by now, or none");
+            case OPERATOR_HAS_ACTED -> failedPrecondition("an operator has acted on the pool in the meantime");
             case WRONG_SUCCESSOR -> failedPrecondition("the successor has changed");
             case UPGRADE_NOT_FINALIZED -> failedPrecondition("the upgrade of the cluster is not finalized");
             case NO_PRIMARY -> failedPrecondition("the pool has no primary");

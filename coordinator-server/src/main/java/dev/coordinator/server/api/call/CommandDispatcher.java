@@ -8,17 +8,21 @@ import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.gateway.errors.ErrorStatuses;
 import dev.coordinator.gateway.http.Patience;
+import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.api.call.Caller.CallOrigin;
 import dev.coordinator.server.api.call.FieldViolations.Validated;
+import dev.coordinator.server.api.text.RefusalText;
 import dev.coordinator.server.replication.AdmissionPolicy;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.time.Time;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +32,7 @@ import java.util.function.Consumer;
 /** Submits validated commands to the log. Operators' calls wait in {@link #execute}; check-ins pass a callback. */
 public record CommandDispatcher(
         CommandScreen screen,
-        ReplicationErrors errors,
+        QueryExecutor queries,
         CommandDispatcher.RequestRateLimiter requestRateLimiter,
         LimitMeter meter) {
 
@@ -40,17 +44,44 @@ public record CommandDispatcher(
     @CanIgnoreReturnValue
     public <D extends CommandResult> Indexed<D> execute(
             Command command, ReplicationErrors.RetryAdvice advice, Class<D> expected) {
-        CompletableFuture<Indexed<D>> outcome = new CompletableFuture<>();
+        CompletableFuture<Indexed<CommandResult>> outcome = new CompletableFuture<>();
         submit(
                 Caller.current(),
                 command,
                 Urgency.NOW,
                 expecting(
-                        expected,
+                        CommandResult.class,
                         advice,
                         (logIndex, result) -> outcome.complete(new Indexed<>(logIndex, result)),
                         error -> outcome.completeExceptionally(new ApiException(error))));
-        return BlockingCalls.await(outcome);
+        Indexed<CommandResult> result = BlockingCalls.await(outcome);
+        if (expected.isInstance(result.value())) {
+            return new Indexed<>(result.logIndex(), expected.cast(result.value()));
+        }
+        Status.Builder error = rejectionError(result.value()).toBuilder();
+        if (command instanceof Command.Conditional late && result.value() instanceof CommandResult.Rejected rejected) {
+            whatHasHappened(late.pool(), rejected.reason()).ifPresent(error::setMessage);
+        }
+        throw new ApiException(error.build());
+    }
+
+    /** The rules refuse a late command with two numbers, which mean nothing to an operator. */
+    private Optional<String> whatHasHappened(PoolName pool, RejectionReason reason) {
+        return switch (reason) {
+            case WRONG_EPOCH -> RefusalText.ofNewPrimary(historyIfReadable(pool));
+            case OPERATOR_HAS_ACTED -> RefusalText.ofAction(historyIfReadable(pool));
+            default -> Optional.empty();
+        };
+    }
+
+    private List<Change> historyIfReadable(PoolName pool) {
+        try {
+            return queries.read(QueryExecutor.ReadConsistency.LINEARIZABLE, machine -> machine.history(pool))
+                    .value()
+                    .orElse(List.of());
+        } catch (ApiException _) {
+            return List.of();
+        }
     }
 
     /** Converts the expected result to a response. */
@@ -176,7 +207,7 @@ public record CommandDispatcher(
         if (failure == CommandFailure.OVERLOADED) {
             meter.reached(LimitKind.QUEUE);
         }
-        return errors.toError(failure, advice);
+        return queries.errors().toError(failure, advice);
     }
 
     /** Returns the error for a result that is not the expected one. */

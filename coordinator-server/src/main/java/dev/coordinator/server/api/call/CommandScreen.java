@@ -5,6 +5,7 @@ import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.lease.Precondition;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
@@ -14,6 +15,8 @@ import dev.coordinator.server.replication.ActiveRules;
 import dev.coordinator.server.replication.CommandSubmitter;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.server.replication.Urgency;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,6 +31,7 @@ public final class CommandScreen {
 
     private final CallerNames callerNames = new CallerNames();
     private final CommandSubmitter log;
+    private final StateReader reader;
     private final ActiveRules rules;
     private final DefaultLease defaultLease;
     private final Consumer<CheckpointResult.WriteOutcome> writeMeter;
@@ -35,7 +39,8 @@ public final class CommandScreen {
     public CommandScreen(
             StateAccess access, DefaultLease defaultLease, Consumer<CheckpointResult.WriteOutcome> writeMeter) {
         this.log = access.commandSubmitter();
-        this.rules = new ActiveRules(access.stateReader());
+        this.reader = access.stateReader();
+        this.rules = new ActiveRules(reader);
         this.defaultLease = defaultLease;
         this.writeMeter = writeMeter;
     }
@@ -54,14 +59,45 @@ public final class CommandScreen {
                 PoolCheckpoints.rejectionOf(update.values())
                         .ifPresentOrElse(
                                 rejection -> callback.completed(0, rejection.toRejection()),
-                                () -> log.submit(caller.quotaKey(), update, urgency, callback));
-            case Command.Renewal _,
-                    Command.Leave _,
-                    Command.Operate _,
-                    Command.ChangePolicy _,
-                    Command.RaiseRules _,
-                    Command.Barrier _ -> log.submit(caller.quotaKey(), command, urgency, callback);
+                                () -> submitConditional(caller, update, urgency, callback));
+            case Command.Operate operate -> submitConditional(caller, operate, urgency, callback);
+            case Command.Renewal _, Command.Leave _, Command.ChangePolicy _, Command.RaiseRules _, Command.Barrier _ ->
+                log.submit(caller.quotaKey(), command, urgency, callback);
         }
+    }
+
+    /** Until the rules know the last action, this node checks it. It misses one between its read and the command. */
+    private <C extends Command & Command.Conditional> void submitConditional(
+            Caller caller, C command, Urgency urgency, CommandCallback callback) {
+        Command older = withoutLastAction(command);
+        if (rules.isAtLeast(RulesVersion.V11) || older.equals(command)) {
+            log.submit(caller.quotaKey(), command, urgency, callback);
+            return;
+        }
+        record Check(RulesVersion version, Optional<CommandResult.Rejected> rejection) {}
+        reader.readLinearizable(
+                machine -> new Check(machine.rules(), machine.rejectionOf(command)),
+                ReadCallback.of(
+                        (logIndex, check) -> {
+                            rules.committed(check.version());
+                            Command known = rules.isAtLeast(RulesVersion.V11) ? command : older;
+                            check.rejection()
+                                    .ifPresentOrElse(
+                                            rejection -> callback.completed(logIndex, rejection),
+                                            () -> log.submit(caller.quotaKey(), known, urgency, callback));
+                        },
+                        callback::failed));
+    }
+
+    private static Command withoutLastAction(Command.Conditional command) {
+        Optional<Precondition> known =
+                command.precondition().map(all -> new Precondition(all.epoch(), all.successor()));
+        return switch (command) {
+            case Command.Operate(var pool, var operation, var requester, var _) ->
+                new Command.Operate(pool, operation, requester, known);
+            case Command.UpdateCheckpoints(var pool, var values, var clear, var requester, var _) ->
+                new Command.UpdateCheckpoints(pool, values, clear, requester, known);
+        };
     }
 
     private void submitWhenRulesAreKnown(

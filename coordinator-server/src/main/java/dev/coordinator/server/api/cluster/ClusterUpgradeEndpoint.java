@@ -61,7 +61,7 @@ public record ClusterUpgradeEndpoint(
     private FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request) {
         RequestedBy.parseLast(request, new FieldViolations());
         if (log.get().role() != LogStatus.RaftRole.LEADER) {
-            throw new ApiException(commands.errors().notLeader());
+            throw new ApiException(queries.errors().notLeader());
         }
         int inForce = readRules().value();
         if (inForce < NEWEST) {

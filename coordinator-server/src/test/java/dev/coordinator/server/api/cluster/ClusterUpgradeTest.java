@@ -91,7 +91,7 @@ final class ClusterUpgradeTest {
                 new QueryExecutor(log, replicationErrors, log.time),
                 new CommandDispatcher(
                         new CommandScreen(state, DefaultLease.NONE, outcome -> {}),
-                        replicationErrors,
+                        new QueryExecutor(log, replicationErrors, log.time),
                         new RequestRateLimiter(0, limitKind -> {}, new ManualTime()),
                         limitKind -> {}));
         server = Optional.of(InProcessServerBuilder.forName(name)
