@@ -275,6 +275,16 @@ public final class CommandContext {
         return false;
     }
 
+    /** Returns the line that the user types; empty without a terminal, and at the end of the input. */
+    public Optional<String> ask(String prompt) {
+        if (layout().columns().isEmpty()) {
+            return Optional.empty();
+        }
+        environment.err().print(prompt);
+        environment.err().flush();
+        return environment.readLine().get().map(String::strip);
+    }
+
     public InterruptSource interrupts() {
         return environment.interruptSource();
     }

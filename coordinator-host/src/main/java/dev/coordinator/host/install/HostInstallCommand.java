@@ -14,7 +14,6 @@ import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.group.ServiceOptions;
 import dev.coordinator.host.install.HostPlan.HostStep;
-import dev.coordinator.host.install.InstallationReader.InstallRequest;
 import dev.coordinator.host.install.JoinWait.JoinOutcome;
 import dev.coordinator.host.service.HostCommands;
 import dev.coordinator.host.service.ManagedService;
@@ -39,7 +38,7 @@ import picocli.CommandLine.Unmatched;
         sortOptions = false,
         customSynopsis = {
             "coordctl install FILE [--floating-ip=ADDRESS]... [--unit=UNIT]...",
-            "           [--compose=FOLDER | --container=NAME] [OPTION]...",
+            "           [--compose=FOLDER | --container=NAME] [--crontab=FILE] [OPTION]...",
             "  or:  coordctl install FILE (--crontab=FILE | --agent) [OPTION]...",
             "  or:  coordctl install FILE [OPTION]... -- COMMAND...",
         },
@@ -53,10 +52,13 @@ import picocli.CommandLine.Unmatched;
             "",
             "All other options are those of 'coordctl run', or of 'coordctl cron' or 'coordctl agent'.",
             "",
-            "Addresses, units and a project of Compose form one group, and move together. To add or remove a member, "
-                    + "run the command again with all members.",
+            "Addresses, units, a project of Compose and a crontab form one group, and move together. To add or remove a "
+                    + "member, run the command again with all members.",
             "",
-            "What could run on two hosts, or lose its data at a move, is refused until you declare it with --accept.",
+            "--crontab without other members joins the installed group of --pool, or runs on its own with "
+                    + "--pool-prefix. With neither, a host that has a group asks which you mean.",
+            "",
+            "What could run on two hosts, or lose its data at a move, is refused until you declare it with --accept. A declaration is remembered until its subject changes.",
             "",
             "A service or container that runs is stopped first. From then on it starts only on the primary, also if "
                     + "it is started by hand. A container must have been created with the option "
@@ -69,6 +71,7 @@ import picocli.CommandLine.Unmatched;
             "  sudo coordctl install orders.connection --compose /srv/shop",
             "  sudo coordctl install orders.connection --container web --lease-ttl 20s",
             "  sudo coordctl install orders.connection --crontab ./nightly --dry-run",
+            "  sudo coordctl install orders.connection --crontab ./dumps --pool orders/shop",
             "  sudo coordctl install orders.connection --user orders -- /opt/orders/serve",
         })
 public final class HostInstallCommand extends CliCommand {
@@ -204,7 +207,8 @@ public final class HostInstallCommand extends CliCommand {
                 Optional.ofNullable(pool),
                 Optional.ofNullable(user),
                 accept.names(),
-                others);
+                others,
+                context::environmentVariable);
     }
 
     private void warn(String text) {

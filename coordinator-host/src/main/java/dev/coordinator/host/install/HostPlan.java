@@ -99,6 +99,11 @@ final class HostPlan {
                 : Optional.empty();
     }
 
+    /** The options that an installed unit gives to its command; none if it isn't installed. */
+    List<String> optionsOf(HostUnit unit) throws IOException {
+        return UnitSettings.wordsOf(read(unit.settingsFile()).orElse(""), unit.kind().optionsVariable());
+    }
+
     /** Writes a file that all may read. Returns whether that is a change. */
     boolean write(String file, String content) throws IOException {
         return write(file, content.getBytes(StandardCharsets.UTF_8), READABLE_BY_ALL, Optional.empty());

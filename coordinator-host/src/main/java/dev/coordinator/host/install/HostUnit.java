@@ -108,6 +108,11 @@ record HostUnit(UnitKind kind, String name) {
         return "/etc/systemd/system/" + unit() + ".d/user.conf";
     }
 
+    /** Has what the unit of a group needs for a crontab. */
+    String jobsFile() {
+        return "/etc/systemd/system/" + unit() + ".d/coordctl-jobs.conf";
+    }
+
     /** Has a longer time to stop. Its name sorts before that of the operator's {@code override.conf}, which therefore wins. */
     String timeoutFile() {
         return "/etc/systemd/system/" + unit() + ".d/coordctl-timeout.conf";

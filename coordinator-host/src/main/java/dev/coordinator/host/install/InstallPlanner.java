@@ -1,6 +1,7 @@
 package dev.coordinator.host.install;
 
 import com.google.common.collect.Comparators;
+import dev.coordinator.command.Risk;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.host.compose.ComposeProject;
 import dev.coordinator.host.install.HostPlan.HostStep;
@@ -34,6 +35,16 @@ final class InstallPlanner {
     /** Within the limit of the backstop, and of the wait for the join. */
     private static final Duration LONGEST_STOP_BY_UNIT = Duration.ofSeconds(30);
 
+    /** What {@code coordctl-cron@.service} has for its jobs, and explains. */
+    private static final String JOBS_OF_GROUP = """
+            [Unit]
+            After=nss-user-lookup.target time-sync.target remote-fs.target autofs.service
+            [Service]
+            KillMode=process
+            IgnoreSIGPIPE=false
+            LimitNOFILE=65536
+            """;
+
     private final HostCommands commands;
     private final HostPlan plan;
     private final FreedWork freed;
@@ -60,6 +71,7 @@ final class InstallPlanner {
                 .map(each -> installed.replacedBy(each.service()))
                 .orElse(List.of());
         requireOwnPool(wanted, replaced);
+        requireOneCrontab(wanted, replaced);
         UnitProperties loaded = stateOf(unit);
         Optional<ProjectSteps> project =
                 wanted.service().isPresent() ? prepareProject(wanted.service().get()) : Optional.empty();
@@ -68,6 +80,9 @@ final class InstallPlanner {
         createUserIfMissing(wanted);
         boolean unitsChange = writeTemplate(unit.kind(), loaded, shipped);
         unitsChange |= writeUser(wanted);
+        unitsChange |= wanted.service().isPresent() && wanted.crontab().isPresent()
+                ? plan.write(unit.jobsFile(), UnitSettings.HEADER + JOBS_OF_GROUP)
+                : plan.remove(unit.jobsFile());
         boolean needsRestart = unitsChange;
         unitsChange |= membersChange;
         unitsChange |= writeStopTimeout(wanted);
@@ -77,7 +92,7 @@ final class InstallPlanner {
         needsRestart |=
                 plan.write(unit.settingsFile(), bytes(wanted.settings().text()), HostPlan.OWNER_ONLY, Optional.empty());
         if (wanted.crontab().isPresent()) {
-            placeCrontab(unit, wanted.crontab().get(), wanted.user());
+            placeCrontab(wanted.crontab().get(), wanted.user());
         }
         if (wanted.service().isPresent()) {
             writeDeclarations(wanted.service().get());
@@ -185,6 +200,7 @@ final class InstallPlanner {
     /** The gates go after the stop. The settings go last, because they say which gates a repeated command must remove. */
     HostPlan uninstall(HostUnit unit, Optional<ManagedService> service) throws IOException {
         requireOwnSettings(unit);
+        installed.requireNoOwnerOf(unit, List.of());
         stop(unit);
         boolean unitsChange = service.isPresent() && gates.remove(service.get(), List.of());
         if (!unitsChange && (unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM)) {
@@ -223,6 +239,7 @@ final class InstallPlanner {
         }
         boolean unitsChange = plan.remove(unit.userFile());
         unitsChange |= plan.remove(unit.timeoutFile());
+        unitsChange |= plan.remove(unit.jobsFile());
         plan.remove(unit.explanationFile());
         plan.remove(unit.base() + ManagedService.DECLARATIONS_SUFFIX);
         plan.remove(unit.connectionFile());
@@ -251,17 +268,40 @@ final class InstallPlanner {
 
     /** Two units of one host in one pool would have the same id, and replace each other. */
     private void requireOwnPool(Installation wanted, List<ManagedService> replaced) throws IOException {
-        Optional<String> pool = UnitSettings.poolLineOf(wanted.settings().text());
-        List<String> others = new ArrayList<>(plan.list(UnitKind.SERVICE.folder(), "*.env"));
-        others.addAll(plan.list(UnitKind.PROGRAM.folder(), "*.env"));
+        if (wanted.member().isEmpty()) {
+            return;
+        }
+        String pool = wanted.member().get().pool();
+        List<String> others = new ArrayList<>();
+        for (UnitKind kind : List.of(UnitKind.SERVICE, UnitKind.PROGRAM, UnitKind.CRONTAB)) {
+            others.addAll(plan.list(kind.folder(), "*.env"));
+        }
+        others.remove(wanted.unit().settingsFile());
         replaced.forEach(group -> others.remove(HostUnit.of(group).settingsFile()));
         for (String other : others) {
-            boolean isSamePool = pool.isPresent()
-                    && plan.read(other).flatMap(UnitSettings::poolLineOf).equals(pool);
-            if (isSamePool && !other.equals(wanted.unit().settingsFile())) {
-                throw new UsageException(
-                        "This host is already in that pool, with " + other + ". Choose another one with --pool.");
+            if (plan.read(other).map(UnitSettings::poolOf).orElse("").equals(pool)) {
+                throw SharedPool.refusal(wanted.unit().kind(), pool, "This host is already in it, with " + other);
             }
+        }
+    }
+
+    /** A crontab has one place, by its name, so only one unit may run it. And a forgotten option must not end the jobs of a group. */
+    private void requireOneCrontab(Installation wanted, List<ManagedService> replaced) throws IOException {
+        Optional<HostUnit> crontab = wanted.crontab().map(HostUnit::ofCrontab);
+        if (crontab.isPresent()) {
+            installed.requireNoOwnerOf(crontab.get(), replaced);
+            if (wanted.service().isPresent() && plan.read(crontab.get().settingsFile()).isPresent()) {
+                throw new UsageException("This host runs the crontab " + crontab.get().name() + " on its own, so its jobs would run"
+                        + " twice. First run this on all hosts: coordctl uninstall --crontab " + crontab.get().name());
+            }
+        }
+        for (ManagedService group : replaced) {
+            installed.crontabOf(group)
+                    .filter(earlier -> !crontab.equals(Optional.of(earlier)))
+                    .ifPresent(earlier -> plan.risk(List.of(new Risk(
+                            "dropped-crontab=" + earlier.name(),
+                            "The group would lose its crontab " + earlier.name() + ", whose jobs would no longer run",
+                            "Give --crontab " + earlier.base() + " and its options. A group has one crontab, which may be a directory"))));
         }
     }
 
@@ -327,7 +367,8 @@ final class InstallPlanner {
     }
 
     /** A running unit notices a change of its crontab. */
-    private void placeCrontab(HostUnit unit, Path crontab, String user) throws IOException {
+    private void placeCrontab(Path crontab, String user) throws IOException {
+        HostUnit unit = HostUnit.ofCrontab(crontab);
         Path placed = plan.path(unit.base());
         if (Files.exists(placed) && Files.isSameFile(placed, crontab)) {
             return;

@@ -39,5 +39,10 @@ record Installation(
             ProjectOptions projectOptions,
             Duration stopTime,
             boolean givesWay,
-            List<String> accepted) {}
+            List<String> accepted) {
+
+        InspectedService declaring(List<String> names) {
+            return new InspectedService(service, plan, projectOptions, stopTime, givesWay, names);
+        }
+    }
 }

@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,32 +51,15 @@ final class InstallationReader {
     /** A crontab in these places would run on every host, because cron reads it too. */
     private static final List<String> PLACES_OF_CRON = List.of("/etc/crontab", "/etc/cron.d", "/var/spool/cron");
 
+    private static final String COMMAND = "COMMAND";
+
     /** The units have room for it. */
     private static final Duration USUAL_WAIT_FOR_JOBS = Duration.ofMinutes(10);
 
-    /**
-     * The command line.
-     *
-     * @param connection content of the connection file
-     * @param application the caller of that file
-     * @param accepted the values of {@code --accept}
-     * @param others the arguments for the command that the unit runs
-     */
-    record InstallRequest(
-            Path file,
-            String connection,
-            String application,
-            Optional<ManagedService> service,
-            WorkOptions work,
-            ProjectOptions project,
-            Optional<String> pool,
-            Optional<String> user,
-            List<String> accepted,
-            List<String> others) {}
-
     private final CommandContext cluster;
     private final HostCommands commands;
-    private final InstallRequest request;
+    private final HostPlan host;
+    private InstallRequest request;
     private List<String> warnings = List.of();
     private List<Risk> risks = List.of();
 
@@ -84,15 +68,16 @@ final class InstallationReader {
         this.cluster = cluster;
         this.commands = commands;
         this.request = request;
+        this.host = new HostPlan(cluster.root(), commands);
         int kinds = Booleans.countTrue(
-                request.service().isPresent(),
-                request.work().crontab().isPresent(),
+                request.service().isPresent() || request.work().crontab().isPresent(),
                 request.work().isAgent());
         if (kinds > 1 || (kinds == 0 && request.others().isEmpty())) {
-            throw new UsageException("Give the members of a group (--unit, --floating-ip, --compose, --container),"
-                    + " or --crontab, or --agent, or a command after --.");
+            throw new UsageException("Give the members of a group (--unit, --floating-ip, --compose, --container,"
+                    + " --crontab), or --crontab alone, or --agent, or a command after --.");
         }
         if (request.user().isPresent()
+                && request.work().crontab().isEmpty()
                 && (request.service().isPresent() || request.work().isAgent())) {
             throw new UsageException("--user is only for a program or a crontab.");
         }
@@ -103,6 +88,9 @@ final class InstallationReader {
     }
 
     Installation read() throws IOException, InterruptedException {
+        if (request.work().crontab().isPresent()) {
+            requireUnknownToCron(request.work().crontab().get());
+        }
         Installation wanted = readWork();
         if (wanted.member().isPresent() && isFirst(wanted)) {
             requireUnusedId(wanted.member().get());
@@ -116,7 +104,7 @@ final class InstallationReader {
                 .orElseThrow(() -> new UsageException(
                         "--check-options is only for a group. For a crontab, use: coordctl cron --check")));
         requireNoEngine(group);
-        var _ = leaseFor(group, runArguments(group.pool(), group.options(), () -> "any"));
+        var _ = leaseFor(group, runArguments(group.pool(), groupOptions(group), () -> "any"));
     }
 
     /** What {@link #read} has found to warn of. */
@@ -124,15 +112,13 @@ final class InstallationReader {
         return warnings;
     }
 
-    /** Those of a group. A program or crontab is refused by the command that its unit runs. */
+    /** Those of a group that no earlier installation has declared. A program or crontab is refused by the command that its unit runs. */
     List<Risk> risks() {
         return risks;
     }
 
     private boolean isFirst(Installation wanted) throws IOException {
-        return new HostPlan(cluster.root(), commands)
-                        .read(wanted.unit().settingsFile())
-                        .isEmpty()
+        return host.read(wanted.unit().settingsFile()).isEmpty()
                 && new InstalledGroups(cluster.root(), commands)
                         .inPool(wanted.member().orElseThrow().pool())
                         .isEmpty()
@@ -188,7 +174,7 @@ final class InstallationReader {
         for (FloatingAddress address : group.members(FloatingAddress.class)) {
             address.requireUsableInNetwork();
         }
-        DaemonArguments arguments = runArguments(pool, group.options(), this::hostName);
+        DaemonArguments arguments = runArguments(pool, groupOptions(group), this::hostName);
         boolean givesWay = arguments
                 .value("--health-mode")
                 .filter("prefer"::equalsIgnoreCase)
@@ -199,12 +185,22 @@ final class InstallationReader {
         Optional<PoolMember> member = memberOf(pool, arguments);
         List<ManagedService> replaced = installed.replacedBy(group);
         LeaseSettings lease = leaseFor(group, arguments);
+        EarlierDeclarations earlier = EarlierDeclarations.of(replaced, arguments.value("--on-standby"), host);
         InspectedService inspected = new InspectedService(
-                group, plan, request.project(), stopTime(plan, arguments, lease), givesWay, request.accepted());
+                group, plan, request.project(), stopTime(plan, arguments, lease), givesWay, earlier.and(request.accepted()));
         GroupWarnings findings = new GroupWarnings(cluster, commands, inspected, arguments);
         warnings = findings.collect(request.file(), ownId(arguments), lease, replaced);
-        risks = findings.risks();
-        return installation(HostUnit.of(group), arguments, member, Optional.of(inspected));
+        List<Risk> found = findings.risks();
+        risks = found.stream().filter(risk -> !earlier.names().contains(risk.name())).toList();
+        List<String> accepted = earlier.stillNeededFor(found).and(request.accepted());
+        return installation(HostUnit.of(group), arguments, member, Optional.of(inspected.declaring(accepted)));
+    }
+
+    private List<String> groupOptions(ManagedService group) {
+        List<String> options = new ArrayList<>(group.options());
+        request.work().crontab().ifPresent(file -> options.add(InstalledGroups.CRONTAB_OPTION + file));
+        request.user().ifPresent(user -> options.add(InstalledGroups.USER_OPTION + user));
+        return options;
     }
 
     /** A preference that can't run fails on all hosts alike. The group would run, but never follow its check. */
@@ -266,22 +262,25 @@ final class InstallationReader {
 
     private Installation program() throws IOException {
         String pool = request.pool().orElse(request.application());
-        DaemonArguments arguments = runArguments(pool, programOptions(pool), this::hostName);
+        HostUnit unit = HostUnit.ofProgram(pool);
+        List<String> accepted = EarlierDeclarations.in(host.optionsOf(unit)).and(request.accepted());
+        DaemonArguments arguments = runArguments(pool, programOptions(unit, accepted), this::hostName);
         List<String> command = new ArrayList<>(arguments.positional());
         command.set(0, programFile(command.get(0)));
-        Installation program =
-                installation(HostUnit.ofProgram(pool), arguments, memberOf(pool, arguments), Optional.empty());
-        program.settings().setWords("COMMAND", command);
+        // The subject of its declarations is the command.
+        if (!accepted.equals(request.accepted())
+                && !command.equals(UnitSettings.wordsOf(host.read(unit.settingsFile()).orElse(""), COMMAND))) {
+            arguments = runArguments(pool, programOptions(unit, request.accepted()), this::hostName);
+        }
+        Installation program = installation(unit, arguments, memberOf(pool, arguments), Optional.empty());
+        program.settings().setWords(COMMAND, command);
         return program;
     }
 
     /** A program that was installed without {@code --daemons} keeps its daemons, until the user declares them. */
-    private List<String> programOptions(String pool) throws IOException {
-        List<String> options = new ArrayList<>(declarations());
-        boolean wasUndeclared = new HostPlan(cluster.root(), commands)
-                .read(HostUnit.ofProgram(pool).settingsFile())
-                .filter(settings -> !hasDaemonsOption(UnitSettings.wordsOf(settings, "RUN_OPTIONS")))
-                .isPresent();
+    private List<String> programOptions(HostUnit unit, List<String> accepted) throws IOException {
+        List<String> options = new ArrayList<>(declarations(accepted));
+        boolean wasUndeclared = host.read(unit.settingsFile()).isPresent() && !hasDaemonsOption(host.optionsOf(unit));
         if (!wasUndeclared && !hasDaemonsOption(request.others())) {
             options.add("--daemons=stop");
         }
@@ -304,7 +303,7 @@ final class InstallationReader {
 
     private DaemonArguments runArguments(String pool, List<String> ownOptions, Supplier<String> defaultId) {
         List<String> words = new ArrayList<>(List.of("--pool=" + pool));
-        if (request.others().stream().noneMatch(word -> word.matches("--id(=.*)?"))) {
+        if (!request.has("--id")) {
             words.add("--id=" + defaultId.get());
         }
         words.addAll(ownOptions);
@@ -313,12 +312,12 @@ final class InstallationReader {
         run.setContext(cluster);
         DaemonArguments arguments = DaemonArguments.parse(new CommandLine(run).setStopAtPositional(true), words);
         arguments.requireNone("--state-dir", "--stdin");
-        run.validate();
+        cluster.printToStandardError(run::validate);
         return arguments;
     }
 
-    private List<String> declarations() {
-        return request.accepted().stream().map(name -> "--accept=" + name).toList();
+    private static List<String> declarations(List<String> accepted) {
+        return accepted.stream().map(name -> EarlierDeclarations.OPTION + name).toList();
     }
 
     private Optional<PoolMember> memberOf(String pool, DaemonArguments arguments) {
@@ -330,21 +329,22 @@ final class InstallationReader {
         return Optional.of(new PoolMember(pool, arguments.value("--id").orElseGet(this::hostName)));
     }
 
-    private Installation crontab(Path crontab) throws IOException {
-        if (request.pool().isPresent()) {
-            throw new UsageException("Each job of a crontab has its own pool. Use --pool-prefix.");
-        }
-        Path real = Files.exists(crontab) ? crontab.toRealPath() : crontab;
-        if (PLACES_OF_CRON.stream().anyMatch(real::startsWith)) {
-            throw new UsageException("cron also runs " + real + ", on every host. Move it to another folder first.");
-        }
+    private Installation crontab(Path crontab) throws IOException, InterruptedException {
         HostUnit unit = HostUnit.ofCrontab(crontab);
+        CrontabChoice choice = new CrontabChoice(cluster::ask, new InstalledGroups(cluster.root(), commands));
+        Optional<ManagedService> group = request.pool().map(choice::groupIn);
         List<String> words = new ArrayList<>(request.others());
-        if (words.stream().noneMatch(word -> word.matches("--pool-prefix(=.*)?"))) {
-            String name = unit.name().replace('@', '_');
-            words.add("--pool-prefix=" + (isPermitted("cron/" + name) ? "cron" : request.application()) + "/" + name);
+        if (group.isEmpty() && !request.has("--pool-prefix")) {
+            Optional<String> installed = UnitSettings.optionIn(host.optionsOf(unit), UnitSettings.PREFIX_OPTION);
+            String pool = installed.orElseGet(() -> defaultPoolOf(unit));
+            group = installed.isPresent() ? Optional.empty() : choice.groupFor(unit, pool);
+            words.add(UnitSettings.PREFIX_OPTION + pool);
         }
-        words.addAll(declarations());
+        if (group.isPresent()) {
+            request = request.addedTo(group.get(), host.read(HostUnit.of(group.get()).settingsFile()).orElseThrow());
+            return service(group.get());
+        }
+        words.addAll(declarations(EarlierDeclarations.in(host.optionsOf(unit)).and(request.accepted())));
         words.addAll(List.of("--check", "--", crontab.toString()));
         CronCommand check = new CronCommand();
         check.setContext(cluster);
@@ -359,7 +359,19 @@ final class InstallationReader {
         return wanted;
     }
 
-    private Installation agent() {
+    private String defaultPoolOf(HostUnit crontab) {
+        String name = crontab.name().replace('@', '_');
+        return (isPermitted("cron/" + name) ? "cron" : request.application()) + "/" + name;
+    }
+
+    private static void requireUnknownToCron(Path crontab) throws IOException {
+        Path real = Files.exists(crontab) ? crontab.toRealPath() : crontab;
+        if (PLACES_OF_CRON.stream().anyMatch(real::startsWith)) {
+            throw new UsageException("cron also runs " + real + ", on every host. Move it to another folder first.");
+        }
+    }
+
+    private Installation agent() throws IOException {
         List<String> words = new ArrayList<>(request.others());
         request.pool().ifPresent(pool -> words.add("--pool=" + pool));
         DaemonArguments arguments = DaemonArguments.parse(new CommandLine(new AgentCommand()), words);
@@ -369,7 +381,7 @@ final class InstallationReader {
     }
 
     private Installation installation(
-            HostUnit unit, DaemonArguments arguments, Optional<PoolMember> member, Optional<InspectedService> service) {
+            HostUnit unit, DaemonArguments arguments, Optional<PoolMember> member, Optional<InspectedService> service) throws IOException {
         UnitSettings settings = new UnitSettings().set(ConnectionFile.VARIABLE, unit.connectionFile());
         boolean isRun = unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM;
         if (isRun) {
@@ -380,21 +392,22 @@ final class InstallationReader {
             settings.set(UnitLabels.INSTALLED_VARIABLE, "1");
         }
         Stream.of("COORDINATOR_SITE", "JAVA_HOME")
-                .filter(name -> !cluster.environmentVariable(name).isEmpty())
-                .forEach(name -> settings.set(name, cluster.environmentVariable(name)));
-        settings.setWords(
-                unit.kind().optionsVariable(),
-                isRun
-                        ? Stream.concat(
-                                        service.stream().flatMap(each -> each.service().options().stream()),
-                                        arguments.optionsBesideMembers("--id").stream())
-                                .toList()
-                        : arguments.optionsExcept("--check"));
+                .filter(name -> !request.variables().apply(name).isEmpty())
+                .forEach(name -> settings.set(name, request.variables().apply(name)));
+        List<String> options = new ArrayList<>(
+                isRun ? arguments.optionsBesideMembers("--id", "--crontab") : arguments.optionsExcept("--check"));
+        if (isRun && request.work().crontab().isPresent()) {
+            options.add(InstalledGroups.CRONTAB_OPTION + HostUnit.ofCrontab(request.work().crontab().get()).base());
+        }
+        // Another order of the same options must not restart the unit.
+        options.sort(Comparator.comparing(host.optionsOf(unit)::indexOf));
+        service.ifPresent(group -> options.addAll(0, group.service().options()));
+        settings.setWords(unit.kind().optionsVariable(), options);
         return new Installation(
                 unit,
                 request.connection(),
                 settings,
-                request.user().orElse(unit.kind().user()),
+                request.user().filter(_ -> service.isEmpty()).orElse(unit.kind().user()),
                 member,
                 service,
                 request.work().crontab(),

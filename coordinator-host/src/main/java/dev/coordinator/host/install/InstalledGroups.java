@@ -18,10 +18,16 @@ import picocli.CommandLine;
 /** The groups that {@code install} has set up on this host, read back from their settings. */
 final class InstalledGroups {
 
+    /** With this option, the unit of a group gets the place of its crontab. */
+    static final String CRONTAB_OPTION = "--crontab=";
+
+    static final String USER_OPTION = "--crontab-user=";
+
+    private final HostPlan host;
     private final List<ManagedService> groups = new ArrayList<>();
 
     InstalledGroups(Path root, HostCommands commands) throws IOException {
-        HostPlan host = new HostPlan(root, commands);
+        host = new HostPlan(root, commands);
         for (String file : host.list(HostUnit.UnitKind.SERVICE.folder(), "*.env")) {
             String text = host.read(file).orElse("");
             String[] words = UnitSettings.wordsOf(text, HostUnit.UnitKind.SERVICE.optionsVariable()).stream()
@@ -45,6 +51,30 @@ final class InstalledGroups {
 
     Optional<ManagedService> inPool(String pool) {
         return groups.stream().filter(group -> group.pool().equals(pool)).findFirst();
+    }
+
+    /** Returns its crontab, as the unit that would run that on its own. */
+    Optional<HostUnit> crontabOf(ManagedService group) throws IOException {
+        return UnitSettings.optionIn(host.optionsOf(HostUnit.of(group)), CRONTAB_OPTION)
+                .map(file -> HostUnit.ofCrontab(Path.of(file)));
+    }
+
+    Optional<ManagedService> withCrontab(HostUnit crontab) throws IOException {
+        for (ManagedService group : groups) {
+            if (crontabOf(group).equals(Optional.of(crontab))) {
+                return Optional.of(group);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Refuses a crontab that belongs to a group, unless that is among the given ones. */
+    void requireNoOwnerOf(HostUnit crontab, List<ManagedService> except) throws IOException {
+        Optional<ManagedService> owner = withCrontab(crontab).filter(group -> !except.contains(group));
+        if (owner.isPresent()) {
+            throw new UsageException("The crontab " + crontab.name() + " is a member of the group in the pool "
+                    + owner.get().pool() + ". To take it out, run 'coordctl install' with the other members.");
+        }
     }
 
     /**

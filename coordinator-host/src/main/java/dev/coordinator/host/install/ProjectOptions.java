@@ -45,6 +45,19 @@ final class ProjectOptions {
             description = "Start a project of Compose also while this folder isn't mounted. Repeatable.")
     private List<Path> optionalMounts = new ArrayList<>();
 
+    private boolean keepsInstalled;
+
+    /** For a command that only gives an installed group a crontab. */
+    static ProjectOptions asInstalled() {
+        ProjectOptions options = new ProjectOptions();
+        options.keepsInstalled = true;
+        return options;
+    }
+
+    boolean keepsInstalled() {
+        return keepsInstalled;
+    }
+
     /**
      * Returns the paths without whose mounts the project must not start.
      *

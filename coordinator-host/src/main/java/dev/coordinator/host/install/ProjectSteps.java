@@ -47,6 +47,9 @@ final class ProjectSteps {
 
     /** Writes what the start waits for, and for how long. Returns whether that is a change. */
     boolean writeDropIn() throws IOException {
+        if (options.keepsInstalled()) {
+            return false;
+        }
         List<String> paths = project.storage().paths();
         String mounts = mountLines("Wants", options.required(paths)) + mountLines("After", paths);
         String timeout = options.startTimeout()

@@ -17,6 +17,8 @@ final class UnitSettings {
 
     static final String INSTANCE = "COORDINATOR_INSTANCE";
 
+    static final String PREFIX_OPTION = "--pool-prefix=";
+
     /** The first line of a file that may be replaced and removed. */
     static final String HEADER = "# Written by coordctl install, which replaces this file when it is run again.\n";
 
@@ -48,9 +50,10 @@ final class UnitSettings {
         return name + "=" + quoted(value, '"', "[\"\\\\$`]");
     }
 
-    /** Returns the line that names the pool. */
-    static Optional<String> poolLineOf(String text) {
-        return text.lines().filter(line -> line.startsWith(POOL + "=")).findFirst();
+    /** The pool of a group, program or crontab; empty text for the agent. */
+    static String poolOf(String text) {
+        return optionIn(wordsOf(text, HostUnit.UnitKind.CRONTAB.optionsVariable()), PREFIX_OPTION)
+                .orElse(valueOf(text, POOL));
     }
 
     private static String quoted(String text, char quote, String special) {
@@ -78,11 +81,11 @@ final class UnitSettings {
     static PoolMember memberOfCrontab(String text, HostCommands commands) throws IOException {
         List<String> options = wordsOf(text, HostUnit.UnitKind.CRONTAB.optionsVariable());
         return new PoolMember(
-                optionIn(options, "--pool-prefix=").orElse(""),
+                poolOf(text),
                 optionIn(options, "--id=").orElse(memberOf(text, commands).id()));
     }
 
-    private static Optional<String> optionIn(List<String> options, String prefix) {
+    static Optional<String> optionIn(List<String> options, String prefix) {
         return options.stream()
                 .filter(word -> word.startsWith(prefix))
                 .map(word -> word.substring(prefix.length()))

@@ -3,6 +3,7 @@ package dev.coordinator.host.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.command.Risk;
 import dev.coordinator.host.install.HostPlan.HostStep;
 import dev.coordinator.host.install.Installation.InspectedService;
 import dev.coordinator.host.install.Installation.PoolMember;
@@ -221,6 +222,60 @@ final class InstallPlannerTest {
     }
 
     @Test
+    void aCrontabCannotJoinThePoolOfAGroup() throws IOException {
+        installWeb();
+
+        assertThatThrownBy(() -> plan(crontabOnItsOwn("orders/web")))
+                .hasMessageContainingAll("service/web.env", "--pool-prefix orders/cron/web");
+        assertThat(plan(crontabOnItsOwn("orders/cron/web")).steps()).isNotEmpty();
+    }
+
+    @Test
+    void aGroupCannotJoinThePoolOfACrontab() throws IOException {
+        carryOut(plan(crontabOnItsOwn("orders/web")));
+
+        assertThatThrownBy(this::installWeb).hasMessageContaining("already in it, with /etc/coordinator/cron/jobs.env");
+    }
+
+    @Test
+    void aGroupRestartsForANewCrontabButNotForAnEdit() throws IOException {
+        installWeb();
+
+        assertThat(carryOut(plan(webWithCrontab("@daily true"))))
+                .contains("Write /etc/systemd/system/" + UNIT + ".d/coordctl-jobs.conf")
+                .endsWith("Write /etc/coordinator/cron/jobs", "Reload systemd", "Restart " + UNIT);
+        assertThat(carryOut(plan(webWithCrontab("@hourly true")))).containsExactly("Write /etc/coordinator/cron/jobs");
+    }
+
+    @Test
+    void aGroupDoesNotLoseItsCrontabByAccident() throws IOException {
+        carryOut(plan(webWithCrontab("@daily true")));
+
+        assertThat(plan(webWithCrontab("@daily true")).risks()).isEmpty();
+        assertThat(plan(service("web", "orders/web", "token")).risks())
+                .map(Risk::name)
+                .containsExactly("dropped-crontab=jobs");
+    }
+
+    @Test
+    void theCrontabOfAGroupDoesNotAlsoRunOnItsOwn() throws IOException {
+        carryOut(plan(webWithCrontab("@daily true")));
+
+        assertThatThrownBy(() -> plan(crontabOnItsOwn("orders/jobs"))).hasMessageContaining("is a member of the group");
+        assertThatThrownBy(() ->
+                        new InstallPlanner(root, host).uninstall(HostUnit.ofCrontab(Path.of("jobs")), Optional.empty()))
+                .hasMessageContaining("is a member of the group");
+    }
+
+    @Test
+    void aCrontabOnItsOwnDoesNotAlsoJoinAGroup() throws IOException {
+        carryOut(plan(crontabOnItsOwn("orders/jobs")));
+
+        assertThatThrownBy(() -> plan(webWithCrontab("@daily true")))
+                .hasMessageEndingWith("on all hosts: coordctl uninstall --crontab jobs");
+    }
+
+    @Test
     void settingsThatWereWrittenByHandAreLeftAlone() throws IOException {
         Files.writeString(
                 Files.createDirectories(root.resolve("etc/coordinator")).resolve("agent.env"),
@@ -355,6 +410,32 @@ final class InstallPlannerTest {
         host.set(UNIT, "LoadState=loaded", "ActiveState=active", "UnitFileState=enabled")
                 .set("web.service", "ExecCondition=test -e /run/coordctl/web.service/lease")
                 .populate("system.slice/web.service");
+    }
+
+    private Installation crontabOnItsOwn(String pool) throws IOException {
+        Path file = Files.writeString(root.resolve("jobs"), "@daily true");
+        return new Installation(
+                HostUnit.ofCrontab(file),
+                "token",
+                new UnitSettings().setWords("CRON_OPTIONS", List.of("--pool-prefix=" + pool)),
+                "root",
+                Optional.of(new PoolMember(pool, "h1")),
+                Optional.empty(),
+                Optional.of(file),
+                Duration.ZERO);
+    }
+
+    private Installation webWithCrontab(String text) throws IOException {
+        Installation web = service("web", "orders/web", "token");
+        return new Installation(
+                web.unit(),
+                web.connection(),
+                web.settings().setWords("RUN_OPTIONS", List.of("--unit=web.service", "--crontab=/etc/coordinator/cron/jobs")),
+                web.user(),
+                web.member(),
+                web.service(),
+                Optional.of(Files.writeString(root.resolve("jobs"), text)),
+                Duration.ZERO);
     }
 
     private Installation service(String name, String pool, String connection) throws IOException {
