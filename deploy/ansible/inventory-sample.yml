@@ -40,12 +40,14 @@ all:
         # The members, in the order of their start. Install the application on each host first.
         floating_ip: 192.0.2.10/24
         unit: [nginx]
+        # Jobs that need the group, such as a dump of its database. The file lies beside the inventory.
+        # crontab: shop.cron
         # Any other key is an option of `coordctl install`. A dead host costs one lease.
         lease_ttl: 10s
         # With a check, a change must also pass that before the other hosts get it.
         # liveness_http: http://127.0.0.1/
 
-    # Jobs that run on one host at a time. The file lies beside the inventory.
+    # Jobs that need no group, and run on one host at a time.
     # coordinator_crontabs:
     #   orders/billing: {hosts: web, file: billing.cron, user: www-data}
 

@@ -37,6 +37,12 @@ class InventoryTest(unittest.TestCase):
             work.group_options, [f"--pool={POOL}", "--unit=b", "--unit=a", "--compose=/srv/my shop", "--floating-ip=::2/64"]
         )
 
+    def test_a_crontab_may_belong_to_a_group(self) -> None:
+        read = site(group={"crontab": __file__, "user": "shop"})
+        (work,) = read.groups_of("h1")
+        self.assertEqual((work.crontab, work.options["h1"]), (Path(__file__), ["--user=shop"]))
+        self.assertEqual(site(groups={}, crontabs={POOL: {"hosts": "h1", "file": __file__}}).groups_of("h1"), [])
+
     def test_other_keys_become_options(self) -> None:
         table: list[tuple[dict[str, Any], list[str]]] = [
             ({"lease_ttl": "10s"}, ["--lease-ttl=10s"]),
@@ -79,6 +85,8 @@ class InventoryTest(unittest.TestCase):
             ({"groups": {POOL: GROUP, "orders/blog": GROUP}}, "is a member of orders/shop too"),
             ({"groups": [POOL]}, "coordinator_groups must be a mapping"),
             ({"crontabs": {"orders/jobs": {"hosts": "h1", "file": "gone"}}}, "there is no file /srv/ops/gone"),
+            ({"group": {"crontab": "gone"}}, "orders/shop.crontab: there is no file /srv/ops/gone"),
+            ({"groups": {POOL: {"hosts": "h1", "crontab": __file__}}}, "needs a member"),
             ({"notify": "ftp://example.com/"}, "coordinator_notify must be"),
             ({"rebuilt": "web1"}, "coordinator_rebuilt: 'web1' is not in the group coordinator_nodes"),
             ({"shrink": "orders/shp"}, "Did you mean orders/shop?"),

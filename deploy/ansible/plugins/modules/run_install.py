@@ -81,11 +81,26 @@ def runs_old_code(module: Any, unit: str) -> bool:
     return False
 
 
+def runs_job(module: Any, unit: str) -> bool:
+    """Each run has a guard. A restart would end the run after ten minutes."""
+    guard = rf"\(primary-guard\) \w {property_of(module, unit, 'MainPID')} "
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            if re.search(guard, (process / "stat").read_text(errors="replace")):
+                return True
+        except OSError:
+            continue
+    return False
+
+
 def install_with_new_code(module: Any, folder: str, is_dry_run: bool) -> dict[str, Any]:
     report = install(module, folder, is_dry_run)
     if not module.params["restarts_old_code"]:
         return report
-    if runs_old_code(module, report["unit"]):
+    is_old = runs_old_code(module, report["unit"])
+    if is_old and report["unit"].startswith("coordctl-cron@") and runs_job(module, report["unit"]):
+        module.warn(f"{report['unit']} keeps its old code, because a job is running. Run the playbook again later.")
+    elif is_old:
         steps = [*report["steps"], {"description": f"Restart {report['unit']}"}]
         if not is_dry_run:
             module.run_command(["systemctl", "restart", report["unit"]], check_rc=True)

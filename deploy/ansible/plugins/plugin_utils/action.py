@@ -69,23 +69,21 @@ class SiteAction(ActionBase):  # type: ignore[misc]
             package_step = plan["machines"][self.host]["package_step"]
             # A dry run needs the package, the token and the cluster. Whatever brings those also changes the unit.
             if package_step != "none" or str(connection) in plan["outdated_files"] or not plan["has_quorum"]:
-                is_crontab_as_before = work.crontab and package_step == "upgrade" and not plan["changes_folder"]
-                if not is_crontab_as_before:
-                    return {"changed": True, "restarts": True}
+                return {"changed": True, "restarts": True}
         files = {connection.name: connection}
+        members = work.group_options if work.is_group else [f"--pool-prefix={work.pool}"]
         if work.crontab:
             # The file names the unit. After a rename, a second unit would compete with the first.
-            name = self.registered("survey")["pools"].get(work.pool, work.crontab.name)
+            installed = {} if work.is_group else self.registered("survey")["pools"]
+            name = installed.get(work.pool, work.crontab.name)
             files[name] = work.crontab
-            members = [f"--crontab=./{name}", f"--pool-prefix={work.pool}"]
-        else:
-            members = work.group_options
+            members.append(f"--crontab=./{name}")
         return self.install(
             work.place,
             files,
             command=["coordctl", "install", connection.name, "--timeout=30s", *members],
             secret_options=work.options[self.host],
-            restarts_old_code=work.crontab is None,
+            restarts_old_code=True,
             **arguments,
         )
 

@@ -194,9 +194,10 @@ class InventoryReader:
     def _work(self, place: str, pool: str, entry: Any, is_crontab: bool) -> Work:
         keys = _keys(place, entry)
         hosts = self._hosts(f"{place}.hosts", keys.pop("hosts", None))
-        crontab = self._path(f"{place}.file", keys.pop("file", None)) if is_crontab else None
+        key = "file" if is_crontab else "crontab"
+        crontab = self._path(f"{place}.{key}", keys.pop(key, None)) if is_crontab or key in keys else None
         if crontab is not None and not crontab.is_file():
-            raise SiteError(f"{place}.file: there is no file {crontab}.")
+            raise SiteError(f"{place}.{key}: there is no file {crontab}.")
         members = [] if is_crontab else _members(place, keys)
         options = {
             host: _options(place, {**keys, **_keys(f"{place}.hosts.{host}", own)}) for host, own in hosts.items()
@@ -274,7 +275,7 @@ def _require_separate(work: Work, other: Work) -> None:
         raise SiteError(f"{work.place} and {other.place} have the same pool.")
     shares_host = bool(set(work.hosts) & set(other.hosts))
     if work.crontab and other.crontab and shares_host and work.crontab.name == other.crontab.name:
-        raise SiteError(f"{work.place}.file and {other.place}.file have the same name, {work.crontab.name}.")
+        raise SiteError(f"The crontabs of {work.place} and {other.place} have the same name, {work.crontab.name}.")
     for key, name in work.members:
         if (shares_host or key == "floating_ip") and (key, name) in other.members:
             raise SiteError(f"{work.place}.{key}: {name} is a member of {other.pool} too.")

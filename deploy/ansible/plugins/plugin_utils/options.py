@@ -10,7 +10,7 @@ from .errors import SiteError, suggestion
 from .site import Site, Work
 
 # `install` keeps these for itself, and passes the others on to `run` or `cron`.
-GROUP_OPTIONS = ("--start-timeout", "--accept", "--accept-changes", "--optional-mount")
+GROUP_OPTIONS = ("--start-timeout", "--accept", "--accept-changes", "--optional-mount", "--user")
 CRONTAB_OPTIONS = ("--user",)
 
 
@@ -18,10 +18,10 @@ def check(coordctl: Coordctl, site: Site) -> None:
     coordctl.run("--version").require("coordctl doesn't run on the control machine")
     for work in site.works.values():
         for options in dict.fromkeys(map(tuple, work.options.values())):
-            if work.crontab:
-                _check_crontab(coordctl, work, options)
-            else:
+            if work.is_group:
                 _check_group(coordctl, work, options)
+            else:
+                _check_crontab(coordctl, work, options)
     if site.pool_settings:
         outcome = coordctl.without_cluster("apply", "--dry-run", "--file=-", stdin=pools_file(site))
         if outcome.status == USAGE:
@@ -57,7 +57,8 @@ def _check_group(coordctl: Coordctl, work: Work, options: tuple[str, ...]) -> No
     passed_on = [option for option in options if _name(option) not in GROUP_OPTIONS]
     if passed_on:
         _require_known(work, passed_on, coordctl.run("run", "--help").output)
-    coordctl.without_cluster("install", "unused", "--check-options", *work.group_options, *options).require(work.place)
+    members = [*work.group_options, *([f"--crontab={work.crontab}"] if work.crontab else [])]
+    coordctl.without_cluster("install", "unused", "--check-options", *members, *options).require(work.place)
 
 
 def _require_known(work: Work, options: list[str], help_text: str) -> None:

@@ -41,6 +41,11 @@ class Work:
     options: dict[str, list[str]]
 
     @property
+    def is_group(self) -> bool:
+        """A group may have a crontab too."""
+        return bool(self.members)
+
+    @property
     def hosts(self) -> list[str]:
         return list(self.options)
 
@@ -100,4 +105,4 @@ class Site:
         return self.folder / f"{node.id}.node"
 
     def groups_of(self, host: str) -> list[Work]:
-        return [work for work in self.works.values() if work.crontab is None and host in work.options]
+        return [work for work in self.works.values() if work.is_group and host in work.options]

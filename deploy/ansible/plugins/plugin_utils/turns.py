@@ -31,7 +31,7 @@ def choose(site: Site, surveys: Surveys, next_in_line: Callable[[str], list[str]
     first: list[Step] = []
     rest: list[Step] = []
     for work in site.works.values():
-        opening = None if work.crontab else _opening(work, surveys, next_in_line)
+        opening = _opening(work, surveys, next_in_line) if work.is_group else None
         first += [opening] if opening else []
         for host in work.hosts:
             if opening is None or host != opening.host:
@@ -61,4 +61,4 @@ def _opening(work: Work, surveys: Surveys, next_in_line: Callable[[str], list[st
 
 
 def _is_standby(work: Work, host: str, surveys: Surveys) -> bool:
-    return work.crontab is None and len(work.hosts) > 1 and not surveys[host]["groups"][work.pool]["is_primary"]
+    return work.is_group and len(work.hosts) > 1 and not surveys[host]["groups"][work.pool]["is_primary"]

@@ -101,7 +101,8 @@ final class HostPlan {
 
     /** The options that an installed unit gives to its command; none if it isn't installed. */
     List<String> optionsOf(HostUnit unit) throws IOException {
-        return UnitSettings.wordsOf(read(unit.settingsFile()).orElse(""), unit.kind().optionsVariable());
+        return UnitSettings.wordsOf(
+                read(unit.settingsFile()).orElse(""), unit.kind().optionsVariable());
     }
 
     /** Writes a file that all may read. Returns whether that is a change. */

@@ -290,18 +290,23 @@ final class InstallPlanner {
         Optional<HostUnit> crontab = wanted.crontab().map(HostUnit::ofCrontab);
         if (crontab.isPresent()) {
             installed.requireNoOwnerOf(crontab.get(), replaced);
-            if (wanted.service().isPresent() && plan.read(crontab.get().settingsFile()).isPresent()) {
-                throw new UsageException("This host runs the crontab " + crontab.get().name() + " on its own, so its jobs would run"
-                        + " twice. First run this on all hosts: coordctl uninstall --crontab " + crontab.get().name());
+            if (wanted.service().isPresent()
+                    && plan.read(crontab.get().settingsFile()).isPresent()) {
+                throw new UsageException(
+                        "This host runs the crontab " + crontab.get().name() + " on its own, so its jobs would run"
+                                + " twice. First run this on all hosts: coordctl uninstall --crontab "
+                                + crontab.get().name());
             }
         }
         for (ManagedService group : replaced) {
-            installed.crontabOf(group)
+            installed
+                    .crontabOf(group)
                     .filter(earlier -> !crontab.equals(Optional.of(earlier)))
                     .ifPresent(earlier -> plan.risk(List.of(new Risk(
                             "dropped-crontab=" + earlier.name(),
                             "The group would lose its crontab " + earlier.name() + ", whose jobs would no longer run",
-                            "Give --crontab " + earlier.base() + " and its options. A group has one crontab, which may be a directory"))));
+                            "Give --crontab " + earlier.base()
+                                    + " and its options. A group has one crontab, which may be a directory"))));
         }
     }
 

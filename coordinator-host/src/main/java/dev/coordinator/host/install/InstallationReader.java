@@ -187,11 +187,18 @@ final class InstallationReader {
         LeaseSettings lease = leaseFor(group, arguments);
         EarlierDeclarations earlier = EarlierDeclarations.of(replaced, arguments.value("--on-standby"), host);
         InspectedService inspected = new InspectedService(
-                group, plan, request.project(), stopTime(plan, arguments, lease), givesWay, earlier.and(request.accepted()));
+                group,
+                plan,
+                request.project(),
+                stopTime(plan, arguments, lease),
+                givesWay,
+                earlier.and(request.accepted()));
         GroupWarnings findings = new GroupWarnings(cluster, commands, inspected, arguments);
         warnings = findings.collect(request.file(), ownId(arguments), lease, replaced);
         List<Risk> found = findings.risks();
-        risks = found.stream().filter(risk -> !earlier.names().contains(risk.name())).toList();
+        risks = found.stream()
+                .filter(risk -> !earlier.names().contains(risk.name()))
+                .toList();
         List<String> accepted = earlier.stillNeededFor(found).and(request.accepted());
         return installation(HostUnit.of(group), arguments, member, Optional.of(inspected.declaring(accepted)));
     }
@@ -269,7 +276,8 @@ final class InstallationReader {
         command.set(0, programFile(command.get(0)));
         // The subject of its declarations is the command.
         if (!accepted.equals(request.accepted())
-                && !command.equals(UnitSettings.wordsOf(host.read(unit.settingsFile()).orElse(""), COMMAND))) {
+                && !command.equals(
+                        UnitSettings.wordsOf(host.read(unit.settingsFile()).orElse(""), COMMAND))) {
             arguments = runArguments(pool, programOptions(unit, request.accepted()), this::hostName);
         }
         Installation program = installation(unit, arguments, memberOf(pool, arguments), Optional.empty());
@@ -341,7 +349,9 @@ final class InstallationReader {
             words.add(UnitSettings.PREFIX_OPTION + pool);
         }
         if (group.isPresent()) {
-            request = request.addedTo(group.get(), host.read(HostUnit.of(group.get()).settingsFile()).orElseThrow());
+            request = request.addedTo(
+                    group.get(),
+                    host.read(HostUnit.of(group.get()).settingsFile()).orElseThrow());
             return service(group.get());
         }
         words.addAll(declarations(EarlierDeclarations.in(host.optionsOf(unit)).and(request.accepted())));
@@ -381,7 +391,8 @@ final class InstallationReader {
     }
 
     private Installation installation(
-            HostUnit unit, DaemonArguments arguments, Optional<PoolMember> member, Optional<InspectedService> service) throws IOException {
+            HostUnit unit, DaemonArguments arguments, Optional<PoolMember> member, Optional<InspectedService> service)
+            throws IOException {
         UnitSettings settings = new UnitSettings().set(ConnectionFile.VARIABLE, unit.connectionFile());
         boolean isRun = unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM;
         if (isRun) {
@@ -397,7 +408,8 @@ final class InstallationReader {
         List<String> options = new ArrayList<>(
                 isRun ? arguments.optionsBesideMembers("--id", "--crontab") : arguments.optionsExcept("--check"));
         if (isRun && request.work().crontab().isPresent()) {
-            options.add(InstalledGroups.CRONTAB_OPTION + HostUnit.ofCrontab(request.work().crontab().get()).base());
+            options.add(InstalledGroups.CRONTAB_OPTION
+                    + HostUnit.ofCrontab(request.work().crontab().get()).base());
         }
         // Another order of the same options must not restart the unit.
         options.sort(Comparator.comparing(host.optionsOf(unit)::indexOf));

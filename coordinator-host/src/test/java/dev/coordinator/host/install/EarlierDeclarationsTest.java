@@ -34,7 +34,9 @@ final class EarlierDeclarationsTest {
         Files.writeString(folder.resolve("web.accepted"), "on-standby\ntimer=a.timer\n");
         Files.writeString(
                 folder.resolve("web.env"),
-                new UnitSettings().setWords("RUN_OPTIONS", List.of("--on-standby=logger a")).text());
+                new UnitSettings()
+                        .setWords("RUN_OPTIONS", List.of("--on-standby=logger a"))
+                        .text());
 
         assertThat(EarlierDeclarations.of(group, Optional.of("logger a"), host).names())
                 .containsExactly("on-standby", "timer=a.timer");

@@ -430,7 +430,8 @@ final class InstallPlannerTest {
         return new Installation(
                 web.unit(),
                 web.connection(),
-                web.settings().setWords("RUN_OPTIONS", List.of("--unit=web.service", "--crontab=/etc/coordinator/cron/jobs")),
+                web.settings()
+                        .setWords("RUN_OPTIONS", List.of("--unit=web.service", "--crontab=/etc/coordinator/cron/jobs")),
                 web.user(),
                 web.member(),
                 web.service(),
