@@ -80,9 +80,7 @@ final class InstallPlanner {
         createUserIfMissing(wanted);
         boolean unitsChange = writeTemplate(unit.kind(), loaded, shipped);
         unitsChange |= writeUser(wanted);
-        unitsChange |= wanted.service().isPresent() && wanted.crontab().isPresent()
-                ? plan.write(unit.jobsFile(), UnitSettings.HEADER + JOBS_OF_GROUP)
-                : plan.remove(unit.jobsFile());
+        unitsChange |= writeJobSettings(wanted);
         boolean needsRestart = unitsChange;
         unitsChange |= membersChange;
         unitsChange |= writeStopTimeout(wanted);
@@ -360,6 +358,13 @@ final class InstallPlanner {
         return wanted.user().equals(unit.kind().user())
                 ? plan.remove(unit.userFile())
                 : plan.write(unit.userFile(), UnitSettings.HEADER + "[Service]\nUser=" + wanted.user() + "\n");
+    }
+
+    private boolean writeJobSettings(Installation wanted) throws IOException {
+        String file = wanted.unit().jobsFile();
+        boolean isGroupWithJobs =
+                wanted.service().isPresent() && wanted.crontab().isPresent();
+        return isGroupWithJobs ? plan.write(file, UnitSettings.HEADER + JOBS_OF_GROUP) : plan.remove(file);
     }
 
     /** Otherwise systemd would kill a program that is still within its time to stop, and the lease would stay. */

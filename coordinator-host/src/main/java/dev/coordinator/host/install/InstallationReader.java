@@ -412,7 +412,7 @@ final class InstallationReader {
                     + HostUnit.ofCrontab(request.work().crontab().get()).base());
         }
         // Another order of the same options must not restart the unit.
-        options.sort(Comparator.comparing(host.optionsOf(unit)::indexOf));
+        options.sort(Comparator.comparingInt(host.optionsOf(unit)::indexOf));
         service.ifPresent(group -> options.addAll(0, group.service().options()));
         settings.setWords(unit.kind().optionsVariable(), options);
         return new Installation(
