@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.WorkReport;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -179,6 +180,10 @@ public final class Coordinator implements AutoCloseable {
      *     instance id has locked the member's state directory
      */
     public Membership join(Member member, Incarnation incarnation, PrimaryListener listener) {
+        return join(member, incarnation, listener, WorkReport.getDefaultInstance());
+    }
+
+    Membership join(Member member, Incarnation incarnation, PrimaryListener listener, WorkReport work) {
         Member labelled = clientContext.sites().labelled(member);
         InstanceIncarnation instanceIncarnation =
                 new InstanceIncarnation(member.pool(), member.instanceId(), incarnation.number());
@@ -189,7 +194,7 @@ public final class Coordinator implements AutoCloseable {
         DefaultMembership membership = new DefaultMembership(
                 instanceIncarnation,
                 recordedIncarnation,
-                new ReportedState(labelled, Optional.empty()),
+                new ReportedState(labelled, Optional.empty()).withWork(work),
                 listener,
                 clientContext);
         try {

@@ -43,7 +43,8 @@ public final class CoordinatorBuilder {
         BuilderMethods.register(new BuilderMethods(
                 CoordinatorBuilder::time,
                 CoordinatorBuilder::standalone,
-                simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation)));
+                simulation -> new CoordinatorBuilder(Endpoint.parseAll("test-cluster")).connectSimulated(simulation),
+                Coordinator::join));
     }
 
     CoordinatorBuilder(List<Endpoint> endpoints) {

@@ -86,6 +86,10 @@ public sealed interface Command {
             return with(attributes, newWrite, defaultTtlMillis, jobs, account);
         }
 
+        public CheckIn withAttributes(InstanceAttributes newAttributes) {
+            return with(newAttributes, write, defaultTtlMillis, jobs, account);
+        }
+
         public CheckIn withJobs(ReportedJobs newJobs) {
             return with(attributes, write, defaultTtlMillis, newJobs, account);
         }

@@ -71,10 +71,17 @@ public record InstanceAttributes(
                         electable, unelectableReason, priority, address, labels, info, leaseTtlMillis, value);
     }
 
-    /** Returns these attributes with the labels and the info of the other ones. */
+    /** Returns these attributes with the labels, the info and the report of the host of the other ones. */
     InstanceAttributes withDetailsOf(InstanceAttributes other) {
         return new InstanceAttributes(
-                electable, unelectableReason, priority, address, other.labels, other.info, leaseTtlMillis, work);
+                electable,
+                unelectableReason,
+                priority,
+                address,
+                other.labels,
+                other.info,
+                leaseTtlMillis,
+                work.withHost(other.work.host()));
     }
 
     /** Without the labels that say where it runs, unless they are the same in the other attributes. */

@@ -110,13 +110,16 @@ public final class StateSize {
         if (attributes.equals(InstanceAttributes.DEFAULT)) {
             return 0;
         }
-        int info = attributes.info().size();
         return ATTRIBUTES
                 + ofText(attributes.unelectableReason())
                 + ofText(attributes.address())
                 + ofMap(attributes.labels())
-                + (info == 0 ? 0 : STRING + info)
+                + of(attributes.info())
                 + of(attributes.work());
+    }
+
+    private static long of(InstanceAttributes.Info info) {
+        return info.size() == 0 ? 0 : STRING + info.size();
     }
 
     private static long of(WorkFacts work) {
@@ -124,6 +127,7 @@ public final class StateSize {
             return 0;
         }
         return RECORD
+                + of(work.host())
                 + (long) work.failingParts().size() * MAP_ENTRY
                 + work.texts().mapToLong(StateSize::ofText).sum();
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.lease;
 
+import dev.coordinator.lease.InstanceAttributes.Info;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,13 +13,15 @@ import java.util.stream.Stream;
  * @param failingParts a primary with one gives way, but not to a standby with one
  * @param awaitedJob the running job for whose end a requested stop waits; empty if there is none
  * @param installed whether the host should run it until it is uninstalled, so that the pool must not forget the instance
+ * @param host the rest of what {@code coordctl} reports, which no rule reads; since version 11
  */
 public record WorkFacts(
         OptionalLong startedEpoch,
         Optional<TermFailure> failure,
         List<BrokenPart> failingParts,
         String awaitedJob,
-        boolean installed) {
+        boolean installed,
+        Info host) {
 
     public static final WorkFacts NONE = new WorkFacts(OptionalLong.empty(), Optional.empty(), List.of());
 
@@ -28,11 +31,15 @@ public record WorkFacts(
 
     /** Of work that waits for no job, and isn't installed. */
     public WorkFacts(OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts) {
-        this(startedEpoch, failure, failingParts, "", false);
+        this(startedEpoch, failure, failingParts, "", false, Info.NONE);
     }
 
     public WorkFacts withInstalled(boolean value) {
-        return new WorkFacts(startedEpoch, failure, failingParts, awaitedJob, value);
+        return new WorkFacts(startedEpoch, failure, failingParts, awaitedJob, value, host);
+    }
+
+    public WorkFacts withHost(Info value) {
+        return new WorkFacts(startedEpoch, failure, failingParts, awaitedJob, installed, value);
     }
 
     boolean hasStartedIn(LeaseEpoch epoch) {

@@ -90,7 +90,8 @@ final class CheckInMapper {
                 .map(part -> new WorkFacts.BrokenPart(
                         part.hasJob(), part.hasJob() ? part.getJob() : part.getMember(), part.getReason()))
                 .toList();
-        return new WorkFacts(OptionalLong.empty(), failure(work), parts, work.getAwaitedJob(), false);
+        return new WorkFacts(
+                OptionalLong.empty(), failure(work), parts, work.getAwaitedJob(), false, InstanceAttributes.Info.NONE);
     }
 
     private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {

@@ -1,7 +1,12 @@
 package dev.coordinator.client.internal;
 
+import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Incarnation;
+import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.v1.HostReport;
 import dev.coordinator.v1.WorkFailure;
 import dev.coordinator.v1.WorkReport;
 import java.util.function.UnaryOperator;
@@ -20,7 +25,25 @@ public interface WorkReporter {
         return membership instanceof ReporterProvider provider ? provider.workReporter() : change -> {};
     }
 
+    /** Joins so that even the first check-in has this report. Otherwise a pool could forget that a host is installed. */
+    static Membership join(
+            Coordinator client, Member member, Incarnation incarnation, PrimaryListener listener, HostReport host) {
+        return BuilderMethods.get()
+                .join()
+                .apply(
+                        client,
+                        member,
+                        incarnation,
+                        listener,
+                        WorkReport.newBuilder().setHost(host).build());
+    }
+
     void update(UnaryOperator<WorkReport.Builder> change);
+
+    /** Changes the part that only {@code coordctl} reports. */
+    default void updateHost(UnaryOperator<HostReport.Builder> change) {
+        update(report -> report.setHost(change.apply(report.getHost().toBuilder())));
+    }
 
     /** For work that needs time to start: reports the latest epoch in which it has started, or 0. */
     default void startedIn(long epoch) {

@@ -27,7 +27,12 @@ final class ScenarioWork {
         }
         if (clause.accept("waits", "for")) {
             return new WorkFacts(
-                    work.startedEpoch(), work.failure(), work.failingParts(), clause.take("a job"), work.installed());
+                    work.startedEpoch(),
+                    work.failure(),
+                    work.failingParts(),
+                    clause.take("a job"),
+                    work.installed(),
+                    work.host());
         }
         if (clause.accept("installed")) {
             return work.withInstalled(true);

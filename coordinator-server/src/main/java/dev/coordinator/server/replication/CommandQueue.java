@@ -306,6 +306,7 @@ final class CommandQueue {
                     + checkIn.attributes().address().length()
                     + checkIn.attributes().unelectableReason().length()
                     + checkIn.attributes().info().size()
+                    + checkIn.attributes().work().host().size()
                     + labels
                     + 9 * checkIn.supersedes().size()
                     + (checkIn.jobs().isEmpty() ? 0 : estimateSize(checkIn.jobs()))

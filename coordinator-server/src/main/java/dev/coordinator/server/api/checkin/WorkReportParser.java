@@ -2,6 +2,7 @@ package dev.coordinator.server.api.checkin;
 
 import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.lease.HostLabels;
+import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.lease.WorkFacts.BrokenPart;
 import dev.coordinator.lease.WorkFacts.TermFailure;
@@ -36,7 +37,8 @@ final class WorkReportParser {
                         .limit(MAX_PARTS)
                         .toList(),
                 JobReportLimits.firstOf(report.getAwaitedJob(), MAX_NAME),
-                request.containsLabels(HostLabels.INSTALLED));
+                request.containsLabels(HostLabels.INSTALLED),
+                InstanceAttributes.Info.NONE);
     }
 
     static Optional<TermFailure> failure(WorkReport report) {

@@ -1,6 +1,8 @@
 package dev.coordinator.server.replication.codec;
 
+import com.google.protobuf.ByteString;
 import dev.coordinator.journal.v1.StoredWork;
+import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.lease.WorkFacts.BrokenPart;
 import dev.coordinator.lease.WorkFacts.TermFailure;
@@ -12,8 +14,10 @@ final class WorkCodec {
     private WorkCodec() {}
 
     static StoredWork encode(WorkFacts work) {
-        StoredWork.Builder out =
-                StoredWork.newBuilder().setAwaitedJob(work.awaitedJob()).setInstalled(work.installed());
+        StoredWork.Builder out = StoredWork.newBuilder()
+                .setAwaitedJob(work.awaitedJob())
+                .setInstalled(work.installed())
+                .setHost(ByteString.copyFrom(work.host().toBytes()));
         work.startedEpoch().ifPresent(out::setStartedEpoch);
         work.failure().ifPresent(failure -> out.setFailure(encode(failure)));
         work.failingParts()
@@ -32,7 +36,8 @@ final class WorkCodec {
                         in.getFailingPartsList(),
                         part -> new BrokenPart(part.getJob(), part.getName(), part.getReason())),
                 in.getAwaitedJob(),
-                in.getInstalled());
+                in.getInstalled(),
+                Info.of(in.getHost().toByteArray()));
     }
 
     static StoredWork.Failure encode(TermFailure failure) {

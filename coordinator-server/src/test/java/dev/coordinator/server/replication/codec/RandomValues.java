@@ -69,6 +69,7 @@ import dev.coordinator.server.outbox.DeliveryProgressUpdate;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
 import dev.coordinator.server.signing.KeyRing;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -463,7 +464,8 @@ public final class RandomValues {
                 maybe(this::termFailure),
                 list(3, () -> new WorkFacts.BrokenPart(bool(), text(), text())),
                 text(),
-                bool());
+                bool(),
+                Info.of(text().getBytes(StandardCharsets.UTF_8)));
     }
 
     private WorkFacts.TermFailure termFailure() {
