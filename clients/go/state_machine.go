@@ -21,7 +21,8 @@ const (
 	maxPause      = 5 * time.Second // between attempts while no node responds
 	startAttempts = 21              // with pauses below a second, so that the wait for the role misses no node that starts in time
 	maxRetryAfter = 30 * time.Second
-	standbyPause  = time.Second     // between two check-ins that wait at a node for news
+	standbyPause  = time.Second     // between two long polls that a node doesn't hold
+	maxHasty      = 3               // such long polls in a row need no pause
 	leavePatience = 5 * time.Second // enough for the nodes to elect a leader
 	minWait       = 100 * time.Millisecond
 	maxWait       = 16 * time.Second // of a long poll
@@ -137,6 +138,8 @@ type stateMachine struct {
 	renewBy               time.Duration // when the next renewal must be confirmed
 	shortWait, shortUntil time.Duration // limit of long polls after a proxy has ended one
 	cuts                  int           // long polls in a row that ended early without a response
+	hasty                 int           // long polls in a row whose response came at once, without news
+	listenAt              time.Duration // when the next long poll begins
 	last                  response
 	interval              time.Duration // between check-ins, by the last response
 
@@ -696,8 +699,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	m.inFlight, m.failures, m.released = nil, 0, 0
 	m.due = now + a.nextCheckIn
 	m.patience.record(a.nextCheckIn, r.wait, now-r.sent)
-	news := a.primary.Epoch != m.last.primary.Epoch
-	repeatsCall := m.last.nextCheckIn == minPause && !news && now-r.sent < minPause // as a node would that always asks for haste
+	m.planLongPoll(now, r, a.primary.Epoch != m.last.primary.Epoch)
 	m.last, m.failure, m.interval = a, "", m.due-r.sent
 	if r.wait > 0 && now-r.sent >= r.wait {
 		m.cuts = 0
@@ -745,16 +747,8 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.known = m.known || !challenged
 		if m.challenges == 1 {
 			m.due = now // proves at once that this run is alive
-		} else if !challenged && now < r.sent+r.wait && a.nextCheckIn <= minPause && !repeatsCall {
-			m.due, m.prompt = now, true // the cluster calls this instance
-		} else if !challenged && r.wait >= standbyPause && now >= r.sent+r.wait && m.unfit == "" {
-			m.due = now // one long poll follows the other
 		} else if !challenged {
-			next := now // a change between two long polls is noticed late, so the gap is short
-			if r.wait > 0 || m.fitAt <= now+time.Second {
-				next = r.sent + standbyPause
-			}
-			m.due = shorter(m.due, longer(shorter(next, m.fitAt), now+minPause))
+			m.due = shorter(m.due, m.listenAt)
 		}
 	default: // a role of a later release grants nothing, and a lease that is held continues to its end
 	}
@@ -762,11 +756,24 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	if m.prompt || m.returning { // prompt: the report has changed meanwhile
 		m.due = shorter(m.due, now+minPause)
 	}
-	m.prompt = m.prompt || news && r.wait > 0 // changes of the primary come in groups
 	if m.isWriting() || m.leaving && m.grant == nil {
 		m.due = now
 	}
 	m.expire(now) // the release may have waited for this response
+}
+
+// planLongPoll lets a long poll follow each response, because only an open one lets the cluster reach this instance.
+func (m *stateMachine) planLongPoll(now time.Duration, r *request, hasNews bool) {
+	if r.wait == 0 {
+		m.listenAt = now + minPause // saves a recall if another write follows
+		return
+	}
+	m.listenAt = now
+	if hasNews || now-r.sent >= shorter(r.wait, standbyPause) {
+		m.hasty = 0
+	} else if m.hasty++; m.hasty > maxHasty {
+		m.listenAt = r.sent + standbyPause
+	}
 }
 
 // planReturn tries the first node again after some minutes, so that a restarted node gets its share of the clients back.
@@ -826,13 +833,9 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		m.prompt = m.prompt || m.grant.runs.awaitedJob() != r.awaitedJob
 		m.renewBy = m.due
 		if wait := shorter(m.waitLimit(now), (m.due-r.sent)/2); wait >= minWait && m.grant.awaitsNews() {
-			m.due -= wait              // the next renewal is a long poll that ends when the interval does
-			if m.declaration.watched { // only a request that is under way notices that the agent has restarted
-				m.due = shorter(m.due, longer(now, r.sent+standbyPause))
-			}
-			if r.wait == 0 && (r.body["checkpointWrite"] != nil || len(m.jobs) > 0) { // opens the long poll again
-				m.due = shorter(m.due, now+minPause)
-			}
+			// A long poll takes half an interval, so that the following one ends with the interval.
+			m.due = longer(now, shorter(m.due-wait, m.listenAt))
+			m.renewBy = shorter(m.renewBy, m.due+wait)
 		}
 	}
 }

@@ -16,7 +16,8 @@ const MAX_LEASE = 86_400_000;
 const MIN_PAUSE = 50, MAX_PAUSE = 5_000; // between attempts while no node responds
 const START_ATTEMPTS = 21; // with pauses below a second, so that the wait for the role misses no node that starts in time
 const MAX_RETRY_AFTER = 30_000;
-const STANDBY_PAUSE = 1_000; // between two check-ins that wait at a node for news
+const STANDBY_PAUSE = 1_000; // between two long polls that a node doesn't hold
+const MAX_HASTY = 3; // such long polls in a row need no pause
 const LEAVE_PATIENCE = 5_000; // enough for the nodes to elect a leader
 const LEAVE_TIMEOUT = 2_000; // for one node, if there are others to try
 const AGENT_PAUSE = 250; // between attempts while the socket of an agent is closed
@@ -79,6 +80,8 @@ class MembershipStateMachine {
   #maxWait = MAX_WAIT;
   #shortUntil = 0;
   #cuts = 0; // long polls in a row that ended early without a response
+  #hasty = 0; // long polls in a row whose response came at once, without news
+  #listenAt = 0; // when the next long poll begins
   #unelectable = null; // reason of the application
   #unfit = null; // reason of this client: the work has stalled, failed or returned at once
   #fitAt = Infinity;
@@ -145,7 +148,7 @@ class MembershipStateMachine {
       timeout = Math.min(timeout, this.#patience.timeout(longPoll, this.#failures));
       if (longPoll) {
         // A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
-        wait = Math.floor(Math.min(this.#maxWait, timeout * 0.8, (grant ? this.#renewBy : this.#fitAt) - now));
+        wait = Math.ceil(Math.min(this.#maxWait, timeout * 0.8, (grant ? this.#renewBy : this.#fitAt) - now));
         if (wait >= MIN_WAIT) verb += `?wait=${wait}ms`;
         else wait = 0;
       }
@@ -459,8 +462,7 @@ class MembershipStateMachine {
     this.#failures = this.#released = 0;
     this.due = now + response.nextCheckIn;
     this.#patience.record(response.nextCheckIn, Math.min(request.wait, now - request.sent));
-    const news = response.primary?.epoch !== this.#response?.primary?.epoch;
-    const wasCalled = this.#response?.nextCheckIn <= MIN_PAUSE;
+    this.#planLongPoll(now, request, response.primary?.epoch !== this.#response?.primary?.epoch);
     this.#response = response;
     this.failure = null;
     this.#interval = this.due - request.sent;
@@ -481,7 +483,6 @@ class MembershipStateMachine {
       this.processWatch?.answered(request.node, response.processWatch);
     }
     this.grant?.writes.answered(response.epoch, response.writeOutcome, response.writeMessage, Boolean(response.checkpoints));
-    const called = now < request.sent + request.wait && (news || !wasCalled || now >= request.sent + MIN_PAUSE);
     switch (response.role) {
       case 'ROLE_SUPERSEDED':
         if (this.grant && response.reason === 'ROLE_REASON_REPLACED') {
@@ -502,25 +503,27 @@ class MembershipStateMachine {
         this.#known ||= !challenged;
         if (this.#challenges === 1) {
           this.due = now; // proves at once that this run is alive
-        } else if (!challenged && called && response.nextCheckIn <= MIN_PAUSE) {
-          // The node has ended a long poll to call this instance. The next request isn't one, so this can't loop.
-          this.due = now;
-          this.#prompt = true;
-        } else if (!challenged && request.wait >= STANDBY_PAUSE && now >= request.sent + request.wait && !this.#unfit) {
-          this.due = now; // one long poll follows the other
         } else if (!challenged) {
-          // A change between two long polls is noticed late, so the gap is short.
-          const next = request.wait || this.#fitAt <= now + 1_000 ? request.sent + STANDBY_PAUSE : now;
-          this.due = Math.min(this.due, Math.max(Math.min(next, this.#fitAt), now + MIN_PAUSE));
+          this.due = Math.min(this.due, this.#listenAt);
         }
         break;
       default: // A role of a later release grants nothing, and a lease that is held continues to its end.
     }
     this.#planReturn(now, request);
     if (this.#prompt || this.#returning) this.due = Math.min(this.due, now + MIN_PAUSE); // prompt: the report has changed
-    this.#prompt ||= news && request.wait > 0; // changes of the primary come in groups
     if (this.grant ? this.grant.writes.length : this.#leaving) this.due = now;
     this.expire(now); // the release may have waited for this response
+  }
+
+  /** Only an open long poll lets the cluster reach this instance, so one follows each response. */
+  #planLongPoll(now, request, hasNews) {
+    if (!request.wait) {
+      this.#listenAt = now + MIN_PAUSE; // saves a recall if another write follows
+      return;
+    }
+    const wasHeld = now - request.sent >= Math.min(request.wait, STANDBY_PAUSE);
+    this.#hasty = hasNews || wasHeld ? 0 : this.#hasty + 1;
+    this.#listenAt = this.#hasty <= MAX_HASTY ? now : request.sent + STANDBY_PAUSE;
   }
 
   /** Tries the first node again after some minutes, so that a restarted node gets its share of the clients back. */
@@ -571,14 +574,10 @@ class MembershipStateMachine {
       this.grant.checkpoints = checkpoints ?? this.grant.checkpoints;
       this.#renewBy = this.due;
       const wait = Math.min(this.#maxWait, this.#interval / 2);
-      // The next renewal is a long poll that ends when the interval does.
+      // A long poll takes half an interval, so that the following one ends with the interval.
       if (wait >= MIN_WAIT && this.grant.awaitsNews) {
-        this.due -= wait;
-        // Only a request that is under way notices a restart of the agent, which ends its watch.
-        if (this.processWatch?.watching) this.due = Math.min(this.due, Math.max(now, request.sent + STANDBY_PAUSE));
-        // Questions keep ending the long poll, and without one an operator's request would arrive late.
-        const gap = request.wait ? STANDBY_PAUSE : MIN_PAUSE;
-        if (this.jobList.jobs.length) this.due = Math.min(this.due, Math.max(now, request.sent + gap));
+        this.due = Math.max(now, Math.min(this.due - wait, this.#listenAt));
+        this.#renewBy = Math.min(this.#renewBy, this.due + wait);
       }
     }
   }

@@ -251,7 +251,7 @@ test('a move waits for the runs in progress while all else continues, and then f
   primary.stopWork();
   assert.deepEqual([primary.asked, primary.request?.body.work?.awaitedJob], [['long (start none)'], 'short']);
   primary.respond();
-  primary.now = 25_000;
+  primary.now = 21_000;
   assert.deepEqual([primary.asked, primary.releases], [[], false]);
   primary.end('short');
   assert.deepEqual([primary.asked, primary.releases], [['short (start none)'], false]);

@@ -26,7 +26,8 @@ MAX_LEASE = 86400.0
 MIN_PAUSE, MAX_PAUSE = 0.05, 5.0  # between attempts while no node responds
 START_ATTEMPTS = 21  # with pauses below a second, so that the wait for the role misses no node that starts in time
 MAX_RETRY_AFTER = 30.0
-STANDBY_PAUSE = 1.0  # between two check-ins that wait at a node for news
+STANDBY_PAUSE = 1.0  # between two long polls that a node doesn't hold
+MAX_HASTY = 3  # such long polls in a row need no pause
 LEAVE_PATIENCE = 5.0  # enough for the nodes to elect a leader
 LEAVE_TIMEOUT = 2.0  # for one node, if there are others to try
 AGENT_PAUSE = 0.25  # between attempts while the socket of an agent is closed
@@ -150,6 +151,8 @@ class MembershipStateMachine:
         self._interval = 0.0  # between check-ins, by the latest response
         self._max_wait, self._short_until = MAX_WAIT, 0.0
         self._cuts = 0  # long polls in a row that ended early without a response
+        self._hasty = 0  # long polls in a row whose response came at once, without news
+        self._listen_at = 0.0  # when the next long poll begins
         self._progress_deadline = progress_deadline
         self._unelectable: Optional[str] = None  # reason of the application
         self._unfit: Optional[str] = None  # reason of this client: the work has stalled, failed or returned at once
@@ -546,8 +549,7 @@ class MembershipStateMachine:
         self.in_flight, self._failures, self._released = None, 0, 0
         self.due = now + response.next_check_in
         self._patience.record(response.next_check_in, min(request.wait, now - request.sent))
-        news = _epoch(response) != _epoch(self._response)
-        was_called = self._response is not None and self._response.next_check_in <= MIN_PAUSE
+        self._plan_long_poll(now, request, _epoch(response) != _epoch(self._response))
         self._response, self.failure, self._interval = response, None, self.due - request.sent
         if request.wait and now - request.sent >= request.wait:
             self._cuts = 0
@@ -581,26 +583,26 @@ class MembershipStateMachine:
         elif response.role in ("ROLE_STANDBY", "ROLE_UNELECTABLE"):
             self._end(now)
             self._known = self._known or not challenged
-            called = now < request.sent + request.wait and (news or not was_called or now >= request.sent + MIN_PAUSE)
             if self._challenges == 1:
                 self.due = now  # proves at once that this run is alive
-            elif not challenged and called and response.next_check_in <= MIN_PAUSE:
-                # The node has ended a long poll to call this instance. The next request isn't one, so this can't loop.
-                self.due, self._prompt = now, True
-            elif not challenged and STANDBY_PAUSE <= request.wait <= now - request.sent and not self._unfit:
-                self.due = now  # one long poll follows the other
             elif not challenged:
-                # A change between two long polls is noticed late, so the gap is short.
-                pause = request.sent + STANDBY_PAUSE - now if request.wait or self._fit_at <= now + 1 else 0.0
-                self.due = min(self.due, now + max(pause, MIN_PAUSE), max(self._fit_at, now + MIN_PAUSE))
+                self.due = min(self.due, self._listen_at)
         # A role of a later release grants nothing, and a lease that is held continues to its end.
         self._plan_return(now, request)
         if self._prompt or self._returning:  # prompt: the report has changed meanwhile
             self.due = min(self.due, now + MIN_PAUSE)
-        self._prompt = self._prompt or (news and request.wait > 0)  # changes of the primary come in groups
         if (self.grant.writes or self.grant.time_to_question(now) <= 0) if self.grant else self._leaving:
             self.due = now
         self.expire(now)  # the release may have waited for this response
+
+    def _plan_long_poll(self, now: float, request: Request, has_news: bool) -> None:
+        """Only an open long poll lets the cluster reach this instance, so one follows each response."""
+        if not request.wait:
+            self._listen_at = now + MIN_PAUSE  # saves a recall if another write follows
+            return
+        was_held = now - request.sent >= min(request.wait, STANDBY_PAUSE)
+        self._hasty = 0 if has_news or was_held else self._hasty + 1
+        self._listen_at = now if self._hasty <= MAX_HASTY else request.sent + STANDBY_PAUSE
 
     def _plan_return(self, now: float, request: Request) -> None:
         """Tries the first node again after some minutes, so that a restarted node gets its share of the clients back."""
@@ -648,23 +650,15 @@ class MembershipStateMachine:
             grant.valid = max(grant.valid, response.valid)
             grant.jobs.follow(now, response.jobs, draining)
             self._advance_jobs(now, grant)
-            self._plan_renewal(now, request, grant)
+            self._plan_renewal(now, grant)
 
-    def _plan_renewal(self, now: float, request: Request, grant: Grant) -> None:
+    def _plan_renewal(self, now: float, grant: Grant) -> None:
+        """A long poll takes half an interval, so that the following one ends with the interval."""
         self._renew_by = self.due
         wait = min(self._max_wait, self._interval / 2)
-        if wait < MIN_WAIT or not self._listens(grant):
-            return
-        self.due -= wait  # the next renewal is a long poll that ends when the interval does
-        soon = max(now, request.sent + STANDBY_PAUSE)
-        if "planJobs" in request.body or "checkpointWrite" in request.body:
-            # It has taken the place of a long poll. The short pause saves a recall if another one follows.
-            self.due, self._renew_by = min(self.due, now + MIN_PAUSE), min(self._renew_by, now + wait)
-        elif self._jobs and (not request.wait or now < request.sent + request.wait) and soon < self.due:
-            self.due, self._renew_by = soon, soon + wait
-        elif self._process_watch and self._process_watch.watching:
-            # Only a request that is under way notices a restart of the agent, which ends its watch.
-            self.due = min(self.due, soon)
+        if wait >= MIN_WAIT and self._listens(grant):
+            self.due = max(now, min(self.due - wait, self._listen_at))
+            self._renew_by = min(self._renew_by, self.due + wait)
 
     def _warn_of_old_epoch(self, epoch: int) -> None:
         if not self._has_warned_of_epoch:

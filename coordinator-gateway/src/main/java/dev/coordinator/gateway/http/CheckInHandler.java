@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handler of check-ins, with optional long polling: the response is sent when the role of the instance or the primary
- * of the pool changes, when the requested time is over, or when the next check-in is due. A client that has more to
- * say <em>recalls</em> its long poll by the start of another request, and so keeps its connection.
+ * of the pool changes, when the requested time is over, or when the next check-in is due. A response with news is never
+ * held. A client that has more to say <em>recalls</em> its long poll by the start of another request, and so keeps its connection.
  *
  * <p>The check-in itself is applied at once. Only its response waits, at this node alone, so a change of the leader
  * doesn't matter.
@@ -57,22 +57,16 @@ final class CheckInHandler implements Route.Handler {
     private final RpcRoute rpcRoute;
     private final Channel channel;
     private final LongPolls longPolls;
-    private final RpcHandler plain;
-    private final AwaitedInstances awaited = new AwaitedInstances();
+    private final LatestNews latestNews = new LatestNews();
 
     CheckInHandler(RpcRoute rpcRoute, Channel channel, LongPolls longPolls) {
         this.rpcRoute = rpcRoute;
         this.channel = channel;
         this.longPolls = longPolls;
-        this.plain = RpcHandler.plain(rpcRoute, channel);
     }
 
     @Override
     public void handle(GatewayRequest gatewayRequest, HttpExchange httpExchange) throws RequestRejectedException {
-        if (gatewayRequest.requestTarget().query().isEmpty()) {
-            plain.handle(gatewayRequest, httpExchange);
-            return;
-        }
         RpcHandler.requireJson(gatewayRequest, true);
         Map<String, List<String>> parameters =
                 new HashMap<>(gatewayRequest.requestTarget().parameters());
@@ -104,10 +98,11 @@ final class CheckInHandler implements Route.Handler {
         }
 
         void begin() {
-            longPolls.add(longPoll);
+            if (maxWaitMillis > 0) {
+                longPolls.add(longPoll);
+            }
             Metadata headers = CallerHeaders.of(gatewayRequest);
-            boolean isAwaited = awaited.remove(checkIn);
-            if (maxWaitMillis >= PATIENT_MILLIS && mayWait(checkIn) && !isAwaited) {
+            if (maxWaitMillis >= PATIENT_MILLIS && mayWait(checkIn) && !latestNews.mayBeAwaited(checkIn)) {
                 headers.put(CallerHeaders.PATIENCE, patience().name());
             }
             Runnable cancel = RpcHandler.call(
@@ -146,7 +141,10 @@ final class CheckInHandler implements Route.Handler {
 
         private void checkInAnswered(CheckInResponse response) {
             long millis = Math.min(maxWaitMillis, response.getNextCheckInMs());
-            if (isFinished || millis == 0 || LongPollResponse.isUrgent(response)) {
+            if (isFinished
+                    || millis == 0
+                    || LongPollResponse.isUrgent(response)
+                    || latestNews.hasNews(checkIn, response)) {
                 finish(json(response));
                 return;
             }
@@ -194,7 +192,6 @@ final class CheckInHandler implements Route.Handler {
                 return;
             }
             if (response.getRole() == Role.ROLE_STANDBY && longPoll.wasDesignatedFrom(response.getLogIndex())) {
-                awaited.add(checkIn);
                 finish(json(LongPollResponse.whenDesignated(response)));
                 return;
             }
@@ -217,9 +214,6 @@ final class CheckInHandler implements Route.Handler {
         }
 
         private GatewayResponse longPollResponse(CheckInResponse response, GetPoolResponse read) {
-            if (read.getPool().getDesignated().equals(checkIn.getInstanceId())) {
-                awaited.add(checkIn);
-            }
             return json(
                     read.getLogIndex() < response.getLogIndex()
                             ? LongPollResponse.whenUnknown(response, jitterMillis())
@@ -228,6 +222,12 @@ final class CheckInHandler implements Route.Handler {
 
         private static int jitterMillis() {
             return ThreadLocalRandom.current().nextInt(MAX_JITTER_MILLIS);
+        }
+
+        /** Every response to the check-in passes here. */
+        private GatewayResponse json(CheckInResponse response) {
+            latestNews.sent(checkIn, response);
+            return GatewayResponse.json(GatewayJson.print(response));
         }
 
         private void finish(GatewayResponse gatewayResponse) {
@@ -240,10 +240,6 @@ final class CheckInHandler implements Route.Handler {
             longPolls.remove(longPoll);
             timer.ifPresent(running -> running.cancel(false));
         }
-    }
-
-    private static GatewayResponse json(CheckInResponse response) {
-        return GatewayResponse.json(GatewayJson.print(response));
     }
 
     /**

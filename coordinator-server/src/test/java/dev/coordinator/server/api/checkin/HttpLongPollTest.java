@@ -184,6 +184,19 @@ final class HttpLongPollTest {
     }
 
     @Test
+    void changeBetweenTwoCheckInsIsReturnedAtOnceAndOnlyOnce() throws Exception {
+        http.post(B);
+        http.post(A, "{\"release\": true}");
+        http.post(B);
+
+        JsonObject news = json(http.post(A + WAIT));
+
+        assertThat(text(news.getAsJsonObject("primary"), "instanceId")).isEqualTo("b");
+        assertThat(number(news, "nextCheckInMs")).as("it has not waited").isGreaterThan(20_000);
+        assertThat(sendWaiting(A)).isNotDone();
+    }
+
+    @Test
     void otherStandbysAreNotifiedOfTheNewPrimary() throws Exception {
         http.post(B);
         CompletableFuture<JsonObject> waiting = sendWaiting("/v1/pools/orders/instances/c:checkIn");
