@@ -28,6 +28,7 @@ final class BreadthFigures {
         CHECK_INS,
         CRON,
         JOBS,
+        SWITCHOVERS,
         FLEET,
         INSTALL,
         CONSOLE,
@@ -53,6 +54,7 @@ final class BreadthFigures {
             case CHECK_INS -> new CheckInTimes(TABLE, inputs).measure(folder);
             case CRON -> new CronTimes(TABLE, inputs).measure(folder);
             case JOBS -> new ClientJobTimes(TABLE, inputs).measure(folder);
+            case SWITCHOVERS -> new SwitchoverTimes(TABLE, inputs).measure(folder);
             case FLEET -> new FleetTimes(TABLE, inputs).measure(folder);
             case INSTALL -> new InstallTimes(TABLE, inputs).measure(folder);
             case CONSOLE -> new ConsoleTimes(TABLE, inputs).measure(folder);

@@ -25,8 +25,6 @@ public enum JobClient {
     NODE("Node.js"),
     GO("Go");
 
-    private static final Path SOURCES = Path.of("src/test/jobs").toAbsolutePath();
-
     private final String label;
 
     JobClient(String label) {
@@ -45,6 +43,18 @@ public enum JobClient {
 
     /** Builds the program for this cluster, whose nodes must serve HTTP. */
     public Program build(ClusterFixture cluster) throws IOException, InterruptedException {
+        return build(cluster, JournalingMember.class, Path.of("src/test/jobs/journaling_member"));
+    }
+
+    /**
+     * Builds another program.
+     *
+     * @param sources the path of its files in the other languages, without their endings. That for Node.js has hyphens
+     */
+    public Program build(ClusterFixture cluster, Class<?> inJava, Path sources)
+            throws IOException, InterruptedException {
+        Path folder = sources.toAbsolutePath().resolveSibling("");
+        String name = sources.getFileName().toString();
         List<String> command = switch (this) {
             case JAVA ->
                 List.of(
@@ -53,11 +63,11 @@ public enum JobClient {
                         "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        JournalingMember.class.getName());
-            case PYTHON -> script("python3", "journaling_member.py");
-            case NODE -> script("node", "journaling-member.mjs");
+                        inJava.getName());
+            case PYTHON -> script("python3", folder.resolve(name + ".py"));
+            case NODE -> script("node", folder.resolve(name.replace('_', '-') + ".mjs"));
             case GO ->
-                List.of(GoProgram.build(SOURCES.resolve("journaling_member.go"), cluster.file(""))
+                List.of(GoProgram.build(folder.resolve(name + ".go"), cluster.file(""))
                         .toString());
         };
         String urls = IntStream.range(0, cluster.nodes().endpoints().length)
@@ -66,10 +76,8 @@ public enum JobClient {
         return new Program(cluster, command, this == JAVA ? cluster.nodes().endpointList() : urls);
     }
 
-    private static List<String> script(String interpreter, String file) {
-        return List.of(
-                InstalledTools.require(interpreter).toString(),
-                SOURCES.resolve(file).toString());
+    private static List<String> script(String interpreter, Path file) {
+        return List.of(InstalledTools.require(interpreter).toString(), file.toString());
     }
 
     /** Program that is ready to start. */
