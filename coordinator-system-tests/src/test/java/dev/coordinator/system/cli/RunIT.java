@@ -263,11 +263,11 @@ class RunIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', textBlock = """
-            setsid -f sleep 600             # 1
-            nohup sleep 600 >/dev/null &    # 1
-            setsid -f sleep 600; exit 7     # 7
-            sleep 0.05 &                    # 0
+    @CsvSource(delimiter = '|', textBlock = """
+            setsid -f sleep 600             | 1
+            nohup sleep 600 >/dev/null &    | 1
+            setsid -f sleep 600; exit 7     | 7
+            sleep 0.05 &                    | 0
             """)
     void aProgramWhoseDaemonHadToBeStoppedHasFailed(String script, int status) throws Exception {
         Process coordctl = cluster.start(
