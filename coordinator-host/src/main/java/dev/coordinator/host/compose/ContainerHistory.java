@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The runs of one container of a project, and whether they let the project count as ready. */
 final class ContainerHistory {
@@ -43,14 +44,15 @@ final class ContainerHistory {
     }
 
     /** Each ended run is in one report only. */
-    PartRuns report(ProjectContainer container, PartRuns.PartRole role, PartRuns.Restarts restarts) {
+    PartRuns report(ProjectContainer container, PartRuns.PartRole role, Optional<String> outage) {
         PartRuns report = new PartRuns(
                 container.service(),
                 "the container " + container.name(),
                 role,
                 unreported,
                 container.uptime(time.instant()),
-                restarts);
+                container.isUp() ? PartRuns.Restarts.EAGERLY : PartRuns.Restarts.PACED,
+                outage);
         unreported.clear();
         return report;
     }

@@ -2,6 +2,7 @@ package dev.coordinator.host.compose;
 
 import com.google.common.base.Splitter;
 import dev.coordinator.host.service.ContainerEngine;
+import dev.coordinator.host.service.ContainerFault;
 import dev.coordinator.host.service.ContainerMount;
 import dev.coordinator.host.service.ContainerRuns;
 import dev.coordinator.host.service.EngineData;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Container of Compose, as {@code docker inspect} shows it. */
 record ProjectContainer(EngineData data) {
@@ -178,24 +180,15 @@ record ProjectContainer(EngineData data) {
 
     /** The status of its last health check, or 0. It is negative if the check has not exited. */
     int probeStatus() {
-        return lastProbe().number("ExitCode");
+        return ContainerFault.lastProbe(data).number("ExitCode");
     }
 
-    /** Its output may have passwords. */
-    EngineData lastProbe() {
-        List<EngineData> probes = data.items("State", "Health", "Log");
-        return probes.isEmpty() ? data.at("State", "Health", "Log") : probes.getLast();
+    Optional<ContainerFault> fault() {
+        return ContainerFault.of(data);
     }
 
     ContainerRuns.ContainerLook look() {
-        return new ContainerRuns.ContainerLook(
-                id(),
-                isRunning(),
-                exitStatus(),
-                data.number("RestartCount"),
-                restartPolicy(),
-                ContainerRuns.timeOf(data.text("State", "StartedAt")),
-                ContainerRuns.timeOf(data.text("State", "FinishedAt")));
+        return ContainerRuns.ContainerLook.of(data);
     }
 
     Duration uptime(Instant now) {

@@ -1,5 +1,8 @@
 package dev.coordinator.host.compose;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.coordinator.host.service.ContainerFault;
 import dev.coordinator.host.service.EngineData;
 import dev.coordinator.host.service.ErrorCauses;
 import dev.coordinator.host.service.HostCommands;
@@ -57,6 +60,18 @@ final class ProjectHealth {
      */
     record ProjectLook(boolean isReady, List<String> faults, List<PartRuns> runs, List<ProjectContainer> containers) {}
 
+    /**
+     * A service whose container is stopped or missing.
+     *
+     * @param text the end of a sentence about the subject
+     */
+    private record Absence(String service, String subject, String text) {
+
+        Absence(ProjectContainer container, String text) {
+            this(container.service(), subjectOf(container), text);
+        }
+    }
+
     /** @param invocationOfDocker changes whenever Docker starts */
     synchronized ProjectLook look(ComposeConfig config, String invocationOfDocker) throws IOException {
         List<ProjectContainer> all = containers(config);
@@ -73,23 +88,26 @@ final class ProjectHealth {
         boolean isReady = true;
         for (ProjectContainer container : containers) {
             if (container.isUp() && services.contains(container.service())) {
-                faultOf(container).ifPresent(fault -> faults.add(about(container, fault)));
+                container.fault().ifPresent(fault -> faults.add(subjectOf(container) + " " + fault.text()));
                 isReady &= historyOf(container).observe(container) && !awaitsProbe(container);
             }
         }
-        Map<String, String> absences = absences(config, containers);
-        faults.addAll(lasting(absences, config, containers));
+        Map<String, Absence> absences = absences(config, containers);
+        List<Absence> lasting = lasting(absences, config, containers);
+        lasting.forEach(absence -> faults.add(absence.subject() + " " + absence.text()));
         isReady &= faults.isEmpty() && absences.isEmpty();
         hasBeenReady |= isReady;
         knownIds = isReady ? all.stream().map(ProjectContainer::id).toList() : List.of();
-        return new ProjectLook(isReady, faults, runsOf(containers, services), all);
+        return new ProjectLook(isReady, faults, runsOf(containers, services, lasting), all);
     }
 
     private ContainerHistory historyOf(ProjectContainer container) {
         return histories.computeIfAbsent(container.id(), _ -> new ContainerHistory(commands));
     }
 
-    private List<PartRuns> runsOf(List<ProjectContainer> containers, List<String> services) throws IOException {
+    /** No update explains a crash, so that is an outage before its absence has lasted. */
+    private List<PartRuns> runsOf(List<ProjectContainer> containers, List<String> services, List<Absence> absences)
+            throws IOException {
         PartRuns.PartRole role = roleAmong(containers, services);
         List<PartRuns> runs = new ArrayList<>();
         for (ProjectContainer container : containers) {
@@ -97,11 +115,24 @@ final class ProjectHealth {
                 continue;
             }
             if (container.isUp()) {
-                runs.add(historyOf(container).report(container, role, PartRuns.Restarts.EAGERLY));
+                runs.add(historyOf(container)
+                        .report(container, role, container.fault().flatMap(ContainerFault::outage)));
             } else if (container.status().equals("exited")
                     && container.exitStatus() != 0
                     && !ends.wasStopped(container)) {
-                runs.add(historyOf(container).report(container, role, PartRuns.Restarts.NOT_AFTER_CRASH));
+                runs.add(historyOf(container).report(container, role, Optional.of(endOf(container))));
+            }
+        }
+        for (Absence absence : absences) {
+            if (runs.stream().noneMatch(part -> part.subject().equals(absence.subject()))) {
+                runs.add(new PartRuns(
+                        absence.service(),
+                        absence.subject(),
+                        role,
+                        List.of(),
+                        Duration.ZERO,
+                        PartRuns.Restarts.PACED,
+                        Optional.of(absence.text())));
             }
         }
         return runs;
@@ -133,36 +164,21 @@ final class ProjectHealth {
         return ProjectContainer.withOneOffs(config, commands);
     }
 
-    private static Optional<String> faultOf(ProjectContainer container) {
-        if (container.health().equals("unhealthy")) {
-            return Optional.of("is unhealthy: its health check " + failureOfProbe(container));
-        }
-        return container.status().equals("paused") ? Optional.of("is paused") : Optional.empty();
-    }
-
-    private static String failureOfProbe(ProjectContainer container) {
-        if (container.probeStatus() > 0) {
-            return "exits with " + container.probeStatus();
-        }
-        String output = container.lastProbe().text("Output");
-        return output.contains("exec failed") ? "can't be run" + ErrorCauses.causeIn(output) : "doesn't complete";
-    }
-
     private boolean awaitsProbe(ProjectContainer container) {
         return container.health().equals("starting")
                 && (container.probeStatus() != 0
                         || container.uptime(time.instant()).compareTo(LONGEST_WITHOUT_PROBE) < 0);
     }
 
-    /** Returns a clause for each service whose container is stopped or missing. */
-    private Map<String, String> absences(ComposeConfig config, List<ProjectContainer> containers) throws IOException {
-        Map<String, String> absences = new TreeMap<>();
+    /** Returns them by their services. */
+    private Map<String, Absence> absences(ComposeConfig config, List<ProjectContainer> containers) throws IOException {
+        Map<String, Absence> absences = new TreeMap<>();
         for (String service : config.startedServices()) {
             List<ProjectContainer> own = containers.stream()
                     .filter(each -> each.service().equals(service))
                     .toList();
             if (own.isEmpty() && expected.contains(service) && !completed.contains(service)) {
-                absences.put(service, "the service " + service + " has no container");
+                absences.put(service, new Absence(service, "the service " + service, "has no container"));
             }
             for (ProjectContainer container : own) {
                 completed.remove(service);
@@ -170,42 +186,37 @@ final class ProjectHealth {
                         && container.exitStatus() == 0
                         && (container.mayBeOneShot() || config.isAwaited(service))) {
                     if (ends.wasStopped(container)) {
-                        absences.putIfAbsent(service, about(container, "was stopped"));
+                        absences.putIfAbsent(service, new Absence(container, "was stopped"));
                     } else {
                         completed.add(service);
                     }
                 } else if (!container.isUp()) {
-                    absences.putIfAbsent(service, about(container, endOf(container)));
+                    absences.putIfAbsent(service, new Absence(container, endOf(container)));
                 }
             }
         }
         return absences;
     }
 
-    /** Leaves out the absences that an update of the project may explain. */
-    private List<String> lasting(
-            Map<String, String> absences, ComposeConfig config, List<ProjectContainer> containers) {
+    /** Leaves out the absences that an update or a restart of the project may explain. */
+    private List<Absence> lasting(
+            Map<String, Absence> absences, ComposeConfig config, List<ProjectContainer> containers) {
         absentSinceNanos.keySet().retainAll(absences.keySet());
         if (containers.stream().anyMatch(each -> delaysOthers(each, config))) {
-            containers.stream()
-                    .filter(each -> each.status().equals("created"))
-                    .forEach(each -> absentSinceNanos.remove(each.service()));
+            containers.forEach(each -> absentSinceNanos.remove(each.service()));
         }
+        absences.keySet().forEach(service -> absentSinceNanos.putIfAbsent(service, time.nanoTime()));
         Duration patience =
                 hasBeenReady ? LONGEST_REPLACEMENT.plus(config.slowStopTime().orElse(Duration.ZERO)) : Duration.ZERO;
-        List<String> lasting = new ArrayList<>();
-        absences.forEach((service, clause) -> {
-            if (time.since(absentSinceNanos.computeIfAbsent(service, _ -> time.nanoTime()))
-                            .compareTo(patience)
-                    >= 0) {
-                lasting.add(clause);
-            }
-        });
-        return lasting;
+        return absences.values().stream()
+                .filter(absence -> time.since(requireNonNull(absentSinceNanos.get(absence.service())))
+                                .compareTo(patience)
+                        >= 0)
+                .toList();
     }
 
     private static boolean delaysOthers(ProjectContainer container, ComposeConfig config) {
-        return container.health().equals("starting")
+        return (container.health().equals("starting") && config.isHealthAwaited(container.service()))
                 || (container.isRunning() && config.isAwaited(container.service()));
     }
 
@@ -217,7 +228,7 @@ final class ProjectHealth {
                 + (state.isTrue("OOMKilled") ? ": out of memory" : ErrorCauses.causeIn(state.text("Error")));
     }
 
-    private static String about(ProjectContainer container, String fault) {
-        return "the container " + container.name() + " " + fault;
+    private static String subjectOf(ProjectContainer container) {
+        return "the container " + container.name();
     }
 }

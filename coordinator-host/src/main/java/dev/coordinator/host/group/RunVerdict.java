@@ -15,7 +15,8 @@ import java.util.Optional;
  * Verdict on the runs of one service or container, for each kind of member. It has no clock. See decision 0133.
  *
  * <p>Crashes fail the term if the member does nothing without this part. Otherwise the host only gives way, as it does for runs that
- * keep ending at once: status 0 doesn't tell a worker that has given up from one that has done a quick batch.
+ * keep ending at once: status 0 doesn't tell a worker that has given up from one that has done a quick batch. It also
+ * gives way for a container that stays stopped or unhealthy.
  */
 final class RunVerdict {
 
@@ -25,7 +26,7 @@ final class RunVerdict {
     /** A run of this length has stayed up. */
     private static final Duration LASTING_RUN = Duration.ofSeconds(5);
 
-    /** How long runs may be short, or a container may be down after its crashes. */
+    /** How long runs may be short, or a container may not work. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** A container has recovered if it runs this much longer than twice its last run. */
@@ -39,7 +40,7 @@ final class RunVerdict {
     private int failuresInARow;
     private boolean keepsCrashing;
     private boolean hasFailed;
-    private Optional<Duration> crashingSince = Optional.empty();
+    private Optional<Duration> downSince = Optional.empty();
     private Optional<Duration> shortSince = Optional.empty();
     private boolean keepsEnding;
 
@@ -63,7 +64,7 @@ final class RunVerdict {
             keepsCrashing = false;
             crashTimes.clear();
         }
-        crashingSince = Elapsed.since(keepsCrashing || runs.restarts() == Restarts.NOT_AFTER_CRASH, crashingSince, now);
+        downSince = Elapsed.since(keepsCrashing || runs.outage().isPresent(), downSince, now);
     }
 
     private void noteCrash(PartRunEnd run) {
@@ -123,8 +124,8 @@ final class RunVerdict {
         Optional<String> reason = Optional.empty();
         if (latest.role() == PartRole.JOB && failuresInARow >= MAX_CRASHES) {
             reason = Optional.of(lastCrash);
-        } else if (Elapsed.atLeast(PATIENCE, crashingSince, now)) {
-            reason = Optional.of(keepsCrashing ? lastCrash : "it has crashed, and isn't restarted");
+        } else if (Elapsed.atLeast(PATIENCE, downSince, now)) {
+            reason = keepsCrashing ? Optional.of(lastCrash) : latest.outage().map(text -> "it " + text);
         } else if (keepsEnding) {
             reason = Optional.of("it ends right after its start");
         }
@@ -133,6 +134,6 @@ final class RunVerdict {
 
     /** Whether only the end of a run can change it. */
     boolean isSettled() {
-        return shortSince.isEmpty() && crashingSince.isEmpty();
+        return shortSince.isEmpty() && downSince.isEmpty();
     }
 }

@@ -55,7 +55,8 @@ public enum ContainerEngine {
      * Podman's monitor, conmon, must outlive both the container and coordctl: only it records that a container has ended, and
      * without that record Podman 4 never starts the container again. Podman moves it into the container's slice, which the
      * guard kills, unless it is called from a unit. So it is called from a scope of its own. Newer versions also
-     * pass the OOM score of coordctl on to the container, which the kernel must kill first.
+     * pass the OOM score of coordctl on to the container, which the kernel must kill first. A shutdown must not stop that
+     * scope, because conmon passes TERM on.
      */
     List<String> startCommand(String container) {
         return switch (this) {
@@ -67,6 +68,7 @@ public enum ContainerEngine {
                                         "--scope",
                                         "--quiet",
                                         "--collect",
+                                        "--property=DefaultDependencies=no",
                                         "--description=Monitor of " + container,
                                         "choom",
                                         "--adjust=0",

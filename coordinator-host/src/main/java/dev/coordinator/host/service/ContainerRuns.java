@@ -35,6 +35,18 @@ public final class ContainerRuns {
             Instant startedAt,
             Instant finishedAt) {
 
+        /** @param container as {@code inspect} shows it */
+        public static ContainerLook of(EngineData container) {
+            return new ContainerLook(
+                    container.text("Id"),
+                    container.text("State", "Status").equals("running"),
+                    container.number("State", "ExitCode"),
+                    container.number("RestartCount"),
+                    container.text("HostConfig", "RestartPolicy", "Name"),
+                    timeOf(container.text("State", "StartedAt")),
+                    timeOf(container.text("State", "FinishedAt")));
+        }
+
         /** A clock that was set back must not make it young again. */
         public Duration uptime(Instant now) {
             return isRunning ? Duration.between(startedAt, now).abs() : Duration.ZERO;
@@ -52,9 +64,9 @@ public final class ContainerRuns {
     }
 
     /** Reads a time of the engine. One that is missing lies long ago. */
-    public static Instant timeOf(String text) {
+    private static Instant timeOf(String text) {
         try {
-            return OffsetDateTime.parse(text.replace("\"", "")).toInstant();
+            return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException missing) {
             return Instant.EPOCH;
         }

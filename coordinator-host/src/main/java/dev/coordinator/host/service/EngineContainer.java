@@ -27,6 +27,7 @@ public final class EngineContainer implements GroupMember {
     private final Optional<ContainerEngine> chosen;
     private final Path root;
     private final HostCommands commands;
+    private final SliceDropIns dropIns;
     private volatile Optional<ContainerEngine> found = Optional.empty();
     private volatile Optional<Integer> stopSeconds = Optional.empty();
     private volatile boolean isChecked;
@@ -45,6 +46,7 @@ public final class EngineContainer implements GroupMember {
         this.chosen = chosen;
         this.root = root;
         this.commands = commands;
+        this.dropIns = new SliceDropIns(root, commands);
     }
 
     @Override
@@ -236,6 +238,11 @@ public final class EngineContainer implements GroupMember {
     }
 
     @Override
+    public void prepare() throws IOException {
+        dropIns.provide();
+    }
+
+    @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
         if (!isChecked) {
             check(engine());
@@ -250,24 +257,10 @@ public final class EngineContainer implements GroupMember {
         if (engine().isStopped(commands)) {
             throw new IOException(ContainerEngine.STOPPED); // With live-restore, the container still runs.
         }
-        List<String> now = show(
-                engine(),
-                "{{.State.Status}}",
-                "{{.Id}}",
-                "{{.State.ExitCode}}",
-                "{{.RestartCount}}",
-                "{{.HostConfig.RestartPolicy.Name}}",
-                "{{json .State.StartedAt}}",
-                "{{json .State.FinishedAt}}");
-        String status = now.get(0);
-        ContainerRuns.ContainerLook look = new ContainerRuns.ContainerLook(
-                now.get(1),
-                status.equals("running"),
-                Objects.requireNonNullElse(Ints.tryParse(now.get(2)), 0),
-                Objects.requireNonNullElse(Ints.tryParse(now.get(3)), 0),
-                now.get(4),
-                ContainerRuns.timeOf(now.get(5)),
-                ContainerRuns.timeOf(now.get(6)));
+        EngineData now = engine().inspect("container", List.of(name), commands).getFirst();
+        String status = now.text("State", "Status");
+        ContainerRuns.ContainerLook look = ContainerRuns.ContainerLook.of(now);
+        Optional<ContainerFault> fault = ContainerFault.of(now);
         ContainerRuns history = runs.orElse(new ContainerRuns(engine(), commands));
         runs = Optional.of(history);
         // After short runs, Docker waits up to a minute before the next one.
@@ -279,14 +272,15 @@ public final class EngineContainer implements GroupMember {
                 look.isRunning() || awaitsRestart,
                 awaitsRestart,
                 "status " + look.exitStatus(),
-                List.of(),
+                fault.stream().map(each -> subject() + " " + each.text()).toList(),
                 List.of(new PartRuns(
                         name,
                         subject(),
                         PartRuns.PartRole.WHOLE,
                         history.observe(look),
                         look.uptime(commands.time().instant()),
-                        PartRuns.Restarts.EAGERLY)));
+                        PartRuns.Restarts.EAGERLY,
+                        fault.flatMap(ContainerFault::outage))));
     }
 
     @Override

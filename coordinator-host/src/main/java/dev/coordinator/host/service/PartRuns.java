@@ -12,12 +12,25 @@ import java.util.Optional;
  * @param subject for people. No other part of its member has the same
  * @param ended since the last look, in order. A stop that a command has requested is left out
  * @param uptime of the present run; zero without one
+ * @param outage why it doesn't work now, and no restart is to be expected: "was stopped". The end of a sentence about it
  */
 public record PartRuns(
-        String name, String subject, PartRole role, List<PartRunEnd> ended, Duration uptime, Restarts restarts) {
+        String name,
+        String subject,
+        PartRole role,
+        List<PartRunEnd> ended,
+        Duration uptime,
+        Restarts restarts,
+        Optional<String> outage) {
 
     public PartRuns {
         ended = List.copyOf(ended);
+    }
+
+    /** Without an outage. */
+    public PartRuns(
+            String name, String subject, PartRole role, List<PartRunEnd> ended, Duration uptime, Restarts restarts) {
+        this(name, subject, role, ended, uptime, restarts, Optional.empty());
     }
 
     /** What it is to its member. */
@@ -35,9 +48,7 @@ public record PartRuns(
         /** The next run, as soon as systemd or the engine allows it. */
         EAGERLY,
         /** A pause that is intended, so its runs may be short. */
-        PACED,
-        /** Nothing, although its last run has crashed. */
-        NOT_AFTER_CRASH
+        PACED
     }
 
     /**
@@ -55,7 +66,7 @@ public record PartRuns(
 
     PartRuns declaredBy(Collection<String> accepted) {
         return restarts == Restarts.EAGERLY && accepted.contains(declaration())
-                ? new PartRuns(name, subject, role, ended, uptime, Restarts.PACED)
+                ? new PartRuns(name, subject, role, ended, uptime, Restarts.PACED, outage)
                 : this;
     }
 }

@@ -10,7 +10,8 @@ import java.util.List;
  * @param isReady whether it has completed its start, and still runs
  * @param isBetweenRuns whether a run has ended with success, and it waits for its restart. It needs no process then
  * @param detail how it has ended, for people
- * @param partsDown a clause for each part that doesn't work, such as a container of a project. They are only reported
+ * @param partsDown a clause for each part that doesn't work, such as a container of a project. They are only reported:
+ *     a verdict needs {@code runs}
  * @param runs of its services and containers
  */
 public record ServiceState(

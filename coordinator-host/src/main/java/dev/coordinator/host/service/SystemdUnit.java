@@ -2,6 +2,7 @@ package dev.coordinator.host.service;
 
 import dev.coordinator.command.Risk;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.host.service.PartRuns.PartRunEnd;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -302,9 +303,23 @@ final class SystemdUnit implements GroupMember {
                 service.unit(),
                 service.unit(),
                 isTimer() ? PartRuns.PartRole.JOB : PartRuns.PartRole.WHOLE,
-                reading.ended(),
+                withoutRequestedRestarts(reading.ended(), service.unit()),
                 reading.uptime(),
                 isPaced ? PartRuns.Restarts.PACED : PartRuns.Restarts.EAGERLY);
+    }
+
+    /** Takes the runs that have asked for their restart for successful ones. */
+    private List<PartRunEnd> withoutRequestedRestarts(List<PartRunEnd> ended, String service) throws IOException {
+        if (ended.stream().allMatch(run -> run.crash().isEmpty())) {
+            return ended;
+        }
+        List<String> requests =
+                UnitControl.restartRequests(UnitProperties.of(commands, service, "RestartForceExitStatus")).stream()
+                        .map(status -> "status " + status)
+                        .toList();
+        return ended.stream()
+                .map(run -> new PartRunEnd(run.length(), run.crash().filter(crash -> !requests.contains(crash))))
+                .toList();
     }
 
     /** A timer that has started its job once in this term may be meant to do no more. */

@@ -89,7 +89,10 @@ public record UnitControl(String unit, HostCommands commands) {
     }
 
     static ServiceState stateBy(UnitProperties now) {
-        boolean isBetweenRuns = now.get("SubState").contains("auto-restart") && now.is("Result", "success");
+        boolean isBetweenRuns = now.get("SubState").contains("auto-restart")
+                && (now.is("Result", "success")
+                        || (now.is("Result", "exit-code")
+                                && restartRequests(now).contains(now.get("ExecMainStatus"))));
         return new ServiceState(
                 now.is("ActiveState", "inactive", "failed") && now.is("Job", "", "0") && !isBetweenRuns,
                 now.is("ActiveState", "active") || isBetweenRuns,
@@ -99,12 +102,19 @@ public record UnitControl(String unit, HostCommands commands) {
                 List.of());
     }
 
+    /** The exit statuses by which a service asks for its restart. A signal in that setting is still a crash. */
+    static List<String> restartRequests(UnitProperties service) {
+        return service.words("RestartForceExitStatus").stream()
+                .filter(word -> word.matches("[0-9]+"))
+                .toList();
+    }
+
     UnitProperties properties() throws IOException {
         return UnitProperties.of(
                 commands,
                 unit,
                 "ActiveState,SubState,Job,RestartUSec,NRestarts,Result,ExecMainStatus,ActiveEnterTimestampMonotonic",
-                "ExecStartPre,ExecStart,ExecStartPost");
+                "ExecStartPre,ExecStart,ExecStartPost,RestartForceExitStatus");
     }
 
     /** The status of the main process says nothing if another command has failed, such as the parent of a daemon. */

@@ -2,6 +2,7 @@ package dev.coordinator.host.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Strings;
 import dev.coordinator.host.service.FakeHost;
 import dev.coordinator.host.service.PartRuns;
 import dev.coordinator.host.service.ServiceState;
@@ -9,6 +10,8 @@ import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,14 +82,57 @@ final class ProjectHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, die 3, 1", "3, '', 1", "143, kill 15, 0", "0, '', 0"})
-    void onlyAContainerThatHasFailedByItselfIsLeftCrashed(int status, String events, int crashed) throws IOException {
-        host.answer("--filter=event=stop", events);
+    @CsvSource(delimiter = '|', textBlock = """
+        3   | die 3   | has exited with status 3 | has exited with status 3
+        3   |         | has exited with status 3 | has exited with status 3
+        143 | kill 15 |                          | has exited with status 143
+        0   | kill 15 |                          | was stopped
+        0   | die 0   |                          |
+        """)
+    void aCrashIsAnOutageAtOnceAStopWhenItLastsAndAFinishedTaskNever(
+            int status, @Nullable String events, @Nullable String atOnce, @Nullable String later) throws IOException {
+        assertThat(after(5).isReady()).isTrue();
+        host.answer("--filter=event=stop", Strings.nullToEmpty(events));
         docker.container("web", "State: {Status: exited, ExitCode: " + status + "}");
 
-        assertThat(after(5).runs())
-                .filteredOn(part -> part.restarts() == PartRuns.Restarts.NOT_AFTER_CRASH)
-                .hasSize(crashed);
+        assertThat(outagesAfter(1)).isEqualTo(Strings.nullToEmpty(atOnce));
+        assertThat(outagesAfter(19)).isEqualTo(Strings.nullToEmpty(atOnce));
+        assertThat(outagesAfter(1)).isEqualTo(Strings.nullToEmpty(later));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        0 | 4 | ExitCode: 1                         | true
+        0 | 4 | ExitCode: -1                        | true
+        1 | 2 | ExitCode: 1                         | true
+        0 | 3 | ExitCode: 1                         | false
+        5 | 5 | ExitCode: 1                         | false
+        0 | 9 | ExitCode: 127                       | false
+        0 | 9 | ExitCode: -1, Output: 'exec failed' | false
+        """)
+    void anUnhealthyContainerIsAnOutageWhenAWorkingCheckHasFailedAgain(
+            int retries, int failures, String probe, boolean isOutage) throws IOException {
+        docker.container(
+                "web",
+                "Config: {Healthcheck: {Retries: %d}}, State: {Health: {Status: unhealthy, FailingStreak: %d, Log: [{%s}]}}"
+                        .formatted(retries, failures, probe));
+
+        assertThat(after(5).partsDown()).hasSize(1);
+        assertThat(outagesAfter(5).startsWith("is unhealthy")).isEqualTo(isOutage);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"service_healthy, ''", "service_started, was stopped"})
+    void aContainerThatIsRestartedByHandMayWaitForItsDatabase(String condition, String outage) throws IOException {
+        docker.define("{name: shop, services: {web: {depends_on: {db: {condition: " + condition + "}}}, db: {}}}");
+        project = docker.started();
+        assertThat(after(5).isReady()).isTrue();
+        host.answer("--filter=event=stop", "kill 15");
+        docker.container("db", "State: {Health: {Status: starting}}");
+        docker.container("web", "State: {Status: exited}");
+        after(5);
+
+        assertThat(outagesAfter(600)).isEqualTo(outage);
     }
 
     @ParameterizedTest
@@ -158,6 +204,8 @@ final class ProjectHealthTest {
 
     @Test
     void anUpdateIsNoFaultButALastingAbsenceIs() throws IOException {
+        docker.define("{name: shop, services: {web: {depends_on: {db: {condition: service_healthy}}}, db: {}}}");
+        project = docker.started();
         assertThat(after(5).isReady()).isTrue();
         docker.container("db", "State: {Health: {Status: starting}}");
         docker.container("web", "State: {Status: created}");
@@ -168,6 +216,7 @@ final class ProjectHealthTest {
 
         assertThat(after(19).partsDown()).isEmpty();
         assertThat(after(1).partsDown()).containsExactly("the service web has no container");
+        assertThat(outagesAfter(1)).isEqualTo("has no container");
     }
 
     @Test
@@ -193,6 +242,12 @@ final class ProjectHealthTest {
 
         assertThat(after(30).isReady()).isFalse();
         assertThat(after(30).isReady()).isEqualTo(isReady);
+    }
+
+    private String outagesAfter(int seconds) throws IOException {
+        return after(seconds).runs().stream()
+                .flatMap(part -> part.outage().stream())
+                .collect(Collectors.joining("; "));
     }
 
     private ServiceState after(int seconds) throws IOException {

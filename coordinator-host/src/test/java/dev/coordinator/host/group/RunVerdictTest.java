@@ -21,6 +21,7 @@ final class RunVerdictTest {
 
     private PartRole role = PartRole.WHOLE;
     private Restarts restarts = Restarts.EAGERLY;
+    private Optional<String> outage = Optional.empty();
     private final RunVerdict verdict = new RunVerdict(runs(List.of(), 0));
     private Duration now = Duration.ZERO;
 
@@ -122,16 +123,26 @@ final class RunVerdictTest {
         assertThat(verdict.failure()).isPresent();
     }
 
-    @Test
-    void aContainerThatStaysDownAfterACrashGivesWay() {
-        role = PartRole.CONTAINER;
-        restarts = Restarts.NOT_AFTER_CRASH;
-        look(1, 0);
-        look(29, 0);
-        assertThat(verdict.reasonToGiveWay()).isEmpty();
+    @ParameterizedTest
+    @EnumSource(names = {"WHOLE", "CONTAINER"})
+    void aContainerGivesWayOnlyWhileItsOutageLasts(PartRole part) {
+        role = part;
+        for (int moment = 0; moment < 10; moment++) {
+            outage = Optional.empty();
+            look(5, 60);
+            outage = Optional.of("is paused");
+            look(1, 0);
+            look(29, 0);
+            assertHealthy();
+        }
 
         look(1, 0);
-        assertThat(verdict.reasonToGiveWay()).isPresent();
+        assertThat(verdict.reasonToGiveWay()).hasValue(new FailingMember("worker", "it is paused"));
+        assertThat(verdict.failure()).isEmpty();
+
+        outage = Optional.empty();
+        look(1, 60);
+        assertHealthy();
     }
 
     @Test
@@ -168,6 +179,6 @@ final class RunVerdictTest {
     }
 
     private PartRuns runs(List<PartRunEnd> ended, int uptime) {
-        return new PartRuns("worker", "the worker", role, ended, Duration.ofSeconds(uptime), restarts);
+        return new PartRuns("worker", "the worker", role, ended, Duration.ofSeconds(uptime), restarts, outage);
     }
 }

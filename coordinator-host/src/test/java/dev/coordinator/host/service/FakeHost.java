@@ -1,5 +1,7 @@
 package dev.coordinator.host.service;
 
+import com.google.common.base.Splitter;
+import com.google.gson.JsonObject;
 import dev.coordinator.host.group.ServiceOptions;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
@@ -70,6 +72,19 @@ public final class FakeHost implements HostCommands {
         put(container, fields);
         containers.put(engine, container);
         return this;
+    }
+
+    private static JsonObject asJson(Map<String, String> fields) {
+        JsonObject container = new JsonObject();
+        fields.forEach((path, value) -> {
+            List<String> keys = Splitter.on('.').omitEmptyStrings().splitToList(path);
+            JsonObject part = container;
+            for (String key : keys.subList(0, keys.size() - 1)) {
+                part = part.asMap().computeIfAbsent(key, _ -> new JsonObject()).getAsJsonObject();
+            }
+            part.addProperty(keys.getLast(), value);
+        });
+        return container;
     }
 
     private static void put(Map<String, String> values, String... assignments) {
@@ -162,6 +177,9 @@ public final class FakeHost implements HostCommands {
             }
             return TEMPLATE.matcher(command.get(command.indexOf("--format") + 1))
                     .replaceAll(field -> container.getOrDefault(field.group(1), ""));
+        }
+        if (command.containsAll(List.of("container", "inspect")) && containers.containsKey(command.get(0))) {
+            return "[" + asJson(containers.get(command.get(0))) + "]";
         }
         if (!command.get(0).equals("getent")) {
             changes.add(String.join(" ", command));

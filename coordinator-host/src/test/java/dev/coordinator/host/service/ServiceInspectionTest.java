@@ -174,7 +174,7 @@ final class ServiceInspectionTest {
                 .last()
                 .asString()
                 .startsWith("systemd-run --scope")
-                .contains("choom --adjust=0 --")
+                .contains("--property=DefaultDependencies=no", "choom --adjust=0 --")
                 .endsWith("podman --events-backend=file start web");
     }
 
@@ -229,6 +229,36 @@ final class ServiceInspectionTest {
 
         assertThat(plan.member().state().isReady()).isEqualTo(isAlive);
         assertThat(plan.member().state().isBetweenRuns()).isEqualTo(isAlive);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"healthy, 0, 0, false", "unhealthy, 3, 1, false", "unhealthy, 4, 1, true"})
+    void aContainerThatStaysUnhealthyHasAnOutage(String health, int failures, int faults, boolean isOutage)
+            throws IOException {
+        host.addContainer(
+                "docker",
+                ".State.Status=running",
+                ".State.Health.Status=" + health,
+                ".State.Health.FailingStreak=" + failures);
+
+        ServiceState state =
+                host.service("--container", "web").members().getFirst().state();
+
+        assertThat(state.partsDown()).hasSize(faults);
+        assertThat(state.runs().getFirst().outage().isPresent()).isEqualTo(isOutage);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yes, 1", "no, 0"})
+    void aHostWithoutThePackageKeepsItsSlicesAtAShutdown(String loaded, int reloads) throws IOException {
+        host.addContainer("docker").set("coordinator.slice", "DefaultDependencies=" + loaded);
+        GroupMember web = host.service("--container", "web").members().getFirst();
+
+        web.prepare();
+        web.prepare();
+
+        assertThat(host.changes()).hasSize(reloads).allMatch("systemctl daemon-reload"::equals);
+        assertThat(root.resolve("run/systemd/system").toFile().list()).hasSize(2 * reloads);
     }
 
     @ParameterizedTest

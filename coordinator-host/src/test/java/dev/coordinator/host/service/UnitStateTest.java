@@ -49,6 +49,20 @@ final class UnitStateTest {
         assertThat(host.changes()).noneMatch(command -> command.contains("journalctl"));
     }
 
+    @Test
+    void anExitThatAsksForARestartIsNoCrash() throws IOException {
+        host.set(UNIT, "RestartForceExitStatus=75 ABRT", "ActiveState=activating", "SubState=auto-restart");
+        host.set(UNIT, "Result=exit-code", "ExecMainStatus=75");
+        record("worker", "10.00 exit-code 3\n20.00 core-dump ABRT\n30.00 exit-code 75\n");
+
+        ServiceState state = worker.state();
+
+        assertThat(state.runs().getFirst().ended())
+                .map(run -> run.crash().orElse("none"))
+                .containsExactly("status 3", "status ABRT", "none");
+        assertThat(state.isBetweenRuns()).isTrue();
+    }
+
     /** Another text would let an upgrade reload systemd. */
     @Test
     void theDropInEscapesItsScriptsForSystemd() {
