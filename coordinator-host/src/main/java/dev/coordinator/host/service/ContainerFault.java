@@ -16,7 +16,7 @@ public record ContainerFault(String text, boolean isProven) {
     /** With these, a shell reports that it can't run a command. */
     private static final List<Integer> STATUSES_OF_SHELL = List.of(126, 127);
 
-    /** @param container as {@code inspect} shows it */
+    /** Reads the output of {@code inspect}. */
     public static Optional<ContainerFault> of(EngineData container) {
         String status = container.text("State", "Status");
         if (status.equals("paused")) {

@@ -35,7 +35,7 @@ public final class ContainerRuns {
             Instant startedAt,
             Instant finishedAt) {
 
-        /** @param container as {@code inspect} shows it */
+        /** Reads the output of {@code inspect}. */
         public static ContainerLook of(EngineData container) {
             return new ContainerLook(
                     container.text("Id"),
