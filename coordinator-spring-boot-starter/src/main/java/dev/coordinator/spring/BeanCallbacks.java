@@ -10,6 +10,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -31,61 +32,35 @@ final class BeanCallbacks {
             "javax.annotation.PostConstruct",
             "javax.annotation.PreDestroy");
 
+    private static final List<Class<?>> INTERFACES = List.of(
+            InitializingBean.class, SmartInitializingSingleton.class, DisposableBean.class, SmartLifecycle.class);
+
     private BeanCallbacks() {}
 
     /** Whether an annotation or an interface makes the method a callback. */
     static boolean isOfClass(Method method, Class<?> type) {
+        Class<?> origin = ClassUtils.getInterfaceMethodIfPossible(method, type).getDeclaringClass();
         return isInjected(method)
                 || INIT_AND_DESTROY.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, name))
-                || (method.getParameterCount() == 0 && isOfInterface(method.getName(), type))
-                || ClassUtils.getAllInterfacesForClassAsSet(type).stream()
-                        .anyMatch(known -> isAwareSetter(method, known));
+                || INTERFACES.stream()
+                        .anyMatch(each -> each.isAssignableFrom(type) && ClassUtils.hasMethod(each, method))
+                || (Aware.class.isAssignableFrom(origin) && origin.getName().startsWith("org.springframework."));
     }
 
-    /** Whether the definition of the bean makes the method a callback. */
+    /** Whether the definition of the bean makes the method a callback. Only a named destroy method can have a parameter. */
     static boolean isOfDefinition(Method method, Class<?> type, AbstractBeanDefinition definition) {
-        List<Class<?>> parameters = List.of(method.getParameterTypes());
-        if (parameters.isEmpty()) {
-            return isNamed(method, definition.getInitMethodNames()) || destroys(method, type, definition);
+        if (method.getParameterCount() > 0) {
+            return List.of(method.getParameterTypes()).equals(List.of(boolean.class))
+                    && isNamed(method, definition.getDestroyMethodNames());
         }
-        return parameters.equals(List.of(boolean.class)) && destroys(method, type, definition);
+        RootBeanDefinition inferred = new RootBeanDefinition(type);
+        inferred.setDestroyMethodNames(definition.getDestroyMethodNames());
+        inferred.resolveDestroyMethodIfNecessary();
+        return isNamed(method, definition.getInitMethodNames()) || isNamed(method, inferred.getDestroyMethodNames());
     }
 
     static boolean isInjected(AnnotatedElement member) {
         return INJECTING.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(member, name));
-    }
-
-    /** An application's interface can extend {@link Aware} and add methods for its own work. */
-    private static boolean isAwareSetter(Method method, Class<?> known) {
-        return Aware.class.isAssignableFrom(known)
-                && ((known.getName().startsWith("org.springframework.")
-                                && ClassUtils.hasMethod(known, method.getName(), method.getParameterTypes()))
-                        || Stream.of(known.getInterfaces()).anyMatch(parent -> isAwareSetter(method, parent)));
-    }
-
-    private static boolean isOfInterface(String method, Class<?> type) {
-        return switch (method) {
-            case "afterPropertiesSet" -> InitializingBean.class.isAssignableFrom(type);
-            case "afterSingletonsInstantiated" -> SmartInitializingSingleton.class.isAssignableFrom(type);
-            case "destroy" -> DisposableBean.class.isAssignableFrom(type);
-            case "start", "stop" -> SmartLifecycle.class.isAssignableFrom(type);
-            default -> false;
-        };
-    }
-
-    private static boolean destroys(Method method, Class<?> type, AbstractBeanDefinition definition) {
-        String[] names = definition.getDestroyMethodNames();
-        boolean isInferred = names == null
-                ? AutoCloseable.class.isAssignableFrom(type)
-                : List.of(names).contains(AbstractBeanDefinition.INFER_METHOD);
-        if (!isInferred) {
-            return isNamed(method, names);
-        }
-        String inferred = ClassUtils.hasMethod(type, "close") ? "close" : "shutdown";
-        return !DisposableBean.class.isAssignableFrom(type)
-                && method.getName().equals(inferred)
-                && method.getParameterCount() == 0
-                && ClassUtils.hasMethod(type, inferred);
     }
 
     private static boolean isNamed(Method method, String @Nullable [] names) {
