@@ -1012,6 +1012,7 @@ final class DefaultMembership
 
     private void stopApplication(Effect.StopApplication stopApplication) {
         latestStop = Optional.of(stopApplication);
+        children.refresh(); // A process that the application ends now no longer shows its children.
         listenerStopped = listenerNotifier.notifyStandby(stopApplication.reason());
         CompletableFuture<?>[] stops = Stream.concat(
                         Stream.of(listenerStopped, scheduler.stopped()),

@@ -97,19 +97,21 @@ final class ApplicationTerm {
     }
 
     private void startWatched() {
+        parts.awaitTurn().run();
+        // This precedes the watch: a process from the creation of a lazy bean is no work of the term.
+        List<PrimaryLifecycle> beans = parts.beans().get();
         ProcessWatch processes = pool.scheduler().orElseThrow().watchProcesses();
         startedProcesses = Optional.of(processes);
         try {
-            startParts();
+            startParts(beans);
         } finally {
             startedProcesses = Optional.empty();
             processes.collect();
         }
     }
 
-    private void startParts() {
-        parts.awaitTurn().run();
-        for (PrimaryLifecycle bean : parts.beans().get()) {
+    private void startParts(List<PrimaryLifecycle> beans) {
+        for (PrimaryLifecycle bean : beans) {
             if (!mayStart()) {
                 return;
             }

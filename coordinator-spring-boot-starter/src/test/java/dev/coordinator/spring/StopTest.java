@@ -15,9 +15,11 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -280,7 +282,7 @@ final class StopTest {
     @EnabledOnOs(OS.LINUX)
     void leaseIsHeldUntilTheProcessOfABeanHasEnded() {
         CompletableFuture<Process> started = new CompletableFuture<>();
-        Runnable start = () -> started.complete(assertDoesNotThrow(() -> new ProcessBuilder("cat").start()));
+        Runnable start = () -> started.complete(launch("cat"));
         withBean("bean", start, () -> {}).run(context -> {
             Membership membership = context.getBean(Membership.class);
             try (OutputStream _ = started.get().getOutputStream()) {
@@ -295,6 +297,56 @@ final class StopTest {
             advanceUntil(time, () -> !membership.isPrimary());
             assertThat(time.since(end)).isLessThan(Duration.ofHours(1));
         });
+    }
+
+    /** The shell starts its worker at the first line of its input, which is after the bean's start. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void leaseIsHeldForTheWorkerOfAScriptThatTheBeanHasEnded() {
+        CompletableFuture<Process> script = new CompletableFuture<>();
+        Runnable start = () -> script.complete(launch("sh", "-c", "read line; sleep 120 & wait"));
+        Runnable stop = () -> script.join().destroyForcibly().onExit().join();
+        withBean("bean", start, stop).run(context -> {
+            Membership membership = context.getBean(Membership.class);
+            await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().startsWith("coordinator-start-")));
+            script.get().getOutputStream().close();
+            ProcessHandle worker = await().until(() -> script.get().children().findAny(), Optional::isPresent)
+                    .orElseThrow();
+            try {
+                membership.unelectable("for the test");
+                advanceUntil(time, () -> !script.get().isAlive());
+                pass(Duration.ofSeconds(5));
+                assertThat(membership.isPrimary()).isTrue();
+            } finally {
+                worker.destroyForcibly();
+            }
+            advanceUntil(time, () -> !membership.isPrimary());
+        });
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void processFromTheCreationOfALazyBeanDoesNotHoldTheLease() {
+        CompletableFuture<Process> helper = new CompletableFuture<>();
+        Supplier<PrimaryLifecycle> creation = () -> {
+            helper.complete(launch("cat"));
+            return bean("lazy", () -> {}, () -> {});
+        };
+        application
+                .withBean(PrimaryLifecycle.class, creation, lazy -> lazy.setLazyInit(true))
+                .run(context -> {
+                    try (OutputStream _ = helper.get().getOutputStream()) {
+                        ManualApplications.close(context, time);
+                    }
+                });
+
+        assertThat(done).containsExactly("start lazy", "stop lazy");
+        assertThat(keptLeases).isEmpty();
+    }
+
+    private static Process launch(String... command) {
+        return assertDoesNotThrow(() -> new ProcessBuilder(command).start());
     }
 
     private void addBeanThatCalls(ConfigurableApplicationContext context, Runnable work) {
