@@ -103,10 +103,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The default instance id needs it, and not every machine can resolve its own name. -->
-          <environmentVariables>
-            <HOSTNAME>test-host</HOSTNAME>
-          </environmentVariables>
           <!-- Tomcat would leave a folder in the machine's temporary directory. -->
           <systemPropertyVariables>
             <server.tomcat.basedir>${project.build.directory}/tomcat</server.tomcat.basedir>

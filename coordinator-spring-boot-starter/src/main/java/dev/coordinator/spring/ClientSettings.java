@@ -103,15 +103,18 @@ final class ClientSettings {
                     "The pool has no name, because neither coordinator.pool nor spring.application.name is set.",
                     "Set spring.application.name to the same name in all instances of the application.");
         }
-        String host = DefaultInstanceId.hostName();
+        String host = text(environment.getProperty("HOSTNAME", "")).orElseGet(DefaultInstanceId::hostName);
         Optional<String> port = Optional.ofNullable(environment.getProperty("local.server.port"))
                 .map(":"::concat);
         String address =
                 text(properties.address()).or(() -> port.map(host::concat)).orElse("");
         // Replicas can have the same host name and port. Only a state directory needs an id that stays.
         String place = DefaultInstanceId.placeOf(host, port.orElse(""));
-        String instanceId = text(properties.instanceId())
-                .orElse(properties.stateDir().isEmpty() ? DefaultInstanceId.draw(place) : place);
+        // A cordon passes to the next process at the same place, which a random port would change.
+        boolean hasRandomPort = environment.getProperty("server.port", "").equals("0");
+        String drawn = DefaultInstanceId.draw(hasRandomPort ? DefaultInstanceId.placeOf(host, "") : place);
+        String instanceId =
+                text(properties.instanceId()).orElse(properties.stateDir().isEmpty() ? drawn : place);
         check("coordinator.pool", () -> Member.of(pool, "any"));
         Member member = check("coordinator.instance-id", () -> Member.of(pool, instanceId));
         Member withAddress = check("coordinator.address", () -> member.address(address));

@@ -65,6 +65,26 @@ final class SettingsTest {
         assertThat(ids).hasSize(2);
     }
 
+    /** A cordon passes to the next process with the same text before the hyphens. */
+    @Test
+    void randomPortIsNoPartOfTheId() {
+        local.withPropertyValues("server.port=0", "local.server.port=41234").run(context -> {
+            Member member = context.getBean(Membership.class).member();
+            assertThat(member.instanceId()).matches("[\\w.-]+--[0-9a-f]{6}");
+            assertThat(member.address()).endsWith(":41234");
+        });
+    }
+
+    /** A container can get the name of its host in this way. */
+    @Test
+    void variableReplacesTheKernelsHostName() {
+        local.withPropertyValues("HOSTNAME=web-3", "local.server.port=8081").run(context -> {
+            Member member = context.getBean(Membership.class).member();
+            assertThat(member.instanceId()).startsWith("web-3:8081--");
+            assertThat(member.address()).isEqualTo("web-3:8081");
+        });
+    }
+
     @Test
     void instanceWithAStateDirectoryKeepsItsId() {
         local.withPropertyValues("local.server.port=8081", "coordinator.state-dir=state")
