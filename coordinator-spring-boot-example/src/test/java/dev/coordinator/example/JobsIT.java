@@ -166,7 +166,7 @@ final class JobsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Work.class, NotScheduling.class, OtherPool.class})
+    @ValueSource(classes = {Work.class, NotScheduling.class, TurnedOff.class, OtherPool.class})
     void instanceWithoutWorkInThePoolIsNoCandidate(Class<?> beans) {
         start("web", beans);
         assertThat(cluster.primary("billing")).isEmpty();
@@ -178,7 +178,7 @@ final class JobsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Controller.class, Asking.class, Listening.class})
+    @ValueSource(classes = {Controller.class, Asking.class, Listening.class, LatePoller.class})
     void instanceWithAnyWorkIsACandidate(Class<?> beans) {
         start("a", beans);
 
@@ -276,6 +276,24 @@ final class JobsIT {
         @Scheduled(cron = "@hourly")
         @PrimaryOnly
         void run() {}
+    }
+
+    @EnableScheduling
+    static class TurnedOff {
+        @Scheduled(cron = "${invoices.cron:-}")
+        @PrimaryOnly
+        void run() {}
+
+        @Scheduled(cron = "0 0 0 31 2 *")
+        @PrimaryOnly
+        void never() {}
+    }
+
+    @EnableScheduling
+    static class LatePoller {
+        @Scheduled(initialDelayString = "P1D", fixedDelay = 1000)
+        @PrimaryOnly
+        void poll() {}
     }
 
     static class OtherPool {

@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -17,6 +16,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.transaction.ConfigurableTransactionManager;
 
@@ -26,6 +26,7 @@ import org.springframework.transaction.ConfigurableTransactionManager;
  */
 @AutoConfiguration
 @EnableConfigurationProperties(CoordinatorProperties.class)
+@Import({MethodGuard.class, EpochScheduling.class, DatabaseFence.class})
 public class CoordinatorAutoConfiguration {
 
     /** Null if the starter is disabled. With AOT, a condition would be decided in the build. */
@@ -55,16 +56,6 @@ public class CoordinatorAutoConfiguration {
         return new JobPools(properties, context, start, waits);
     }
 
-    @Bean
-    MethodGuard coordinatorGuard(
-            JobPools pools,
-            ApplicationStart start,
-            Waits waits,
-            DatabaseFence fence,
-            PrimaryOnlyPostProcessor wrappers) {
-        return new MethodGuard(pools, start, waits, fence, wrappers);
-    }
-
     @Bean(name = MembershipBean.NAME, destroyMethod = "")
     Membership coordinatorMembership(JobPools pools) {
         return MembershipBean.of(pools);
@@ -73,16 +64,6 @@ public class CoordinatorAutoConfiguration {
     @Bean
     CurrentEpoch currentEpoch() {
         return GuardedCall::currentEpoch;
-    }
-
-    @Bean
-    static EpochScheduling coordinatorEpochScheduling() {
-        return new EpochScheduling();
-    }
-
-    @Bean
-    static DatabaseFence coordinatorDatabaseFence(ConfigurableListableBeanFactory beans) {
-        return new DatabaseFence(beans);
     }
 
     @Bean

@@ -4,10 +4,8 @@ import dev.coordinator.client.Epoch;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -16,10 +14,8 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Fence of {@link PrimaryOnly#fenced}. It wraps each {@link DataSource} bean, which then gives a {@link FencedConnection}
@@ -28,11 +24,13 @@ import org.springframework.util.ReflectionUtils;
 final class DatabaseFence extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
     private final ConfigurableListableBeanFactory beans;
+    private final PrimaryOnlyPostProcessor wrappers;
     private final Set<String> wrapped = ConcurrentHashMap.newKeySet();
     private final ScopedValue<FenceRow> current = ScopedValue.newInstance();
 
-    DatabaseFence(ConfigurableListableBeanFactory beans) {
+    DatabaseFence(ConfigurableListableBeanFactory beans, PrimaryOnlyPostProcessor wrappers) {
         this.beans = beans;
+        this.wrappers = wrappers;
         this.advisor = new DefaultPointcutAdvisor((MethodInterceptor) this::fenceConnection);
         setProxyTargetClass(true);
     }
@@ -81,7 +79,7 @@ final class DatabaseFence extends AbstractBeanFactoryAwareAdvisingPostProcessor 
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof DataSource) || !hasFencedMethod()) {
+        if (!isEligible(bean.getClass())) {
             return bean;
         }
         wrapped.add(name);
@@ -90,7 +88,7 @@ final class DatabaseFence extends AbstractBeanFactoryAwareAdvisingPostProcessor 
 
     @Override
     protected boolean isEligible(Class<?> type) {
-        return DataSource.class.isAssignableFrom(type) && hasFencedMethod();
+        return DataSource.class.isAssignableFrom(type) && wrappers.methods().anyMatch(MethodSettings::isFenced);
     }
 
     /** The wrapper keeps the class of the bean, unless that is final. */
@@ -101,15 +99,5 @@ final class DatabaseFence extends AbstractBeanFactoryAwareAdvisingPostProcessor 
             factory.setProxyTargetClass(false);
             factory.setInterfaces(ClassUtils.getAllInterfacesForClass(type));
         }
-    }
-
-    private boolean hasFencedMethod() {
-        return Stream.of(beans.getBeanDefinitionNames())
-                .filter(name -> !beans.getBeanDefinition(name).isAbstract())
-                .<Class<?>>map(name -> Objects.requireNonNullElse(beans.getType(name, false), Object.class))
-                .flatMap(type -> Stream.of(ReflectionUtils.getAllDeclaredMethods(type)))
-                .flatMap(method ->
-                        Stream.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PrimaryOnly.class)))
-                .anyMatch(PrimaryOnly::fenced);
     }
 }

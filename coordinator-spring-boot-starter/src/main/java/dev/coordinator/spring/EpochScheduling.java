@@ -144,6 +144,10 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
             JobRegistrar.offer(
                     Optional.of(new JobRegistrar.Offer(task, now)),
                     () -> super.processScheduled(scheduled, method, bean));
+            // A cron expression can turn the method off. If it doesn't, the job adds the pool.
+            if (scheduled.cron().isEmpty()) {
+                beans.getBean(JobPools.class).get(settings.pool());
+            }
         }
 
         @Override

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.NamedBeanHolder;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -50,7 +51,7 @@ final class JobPools implements SmartLifecycle, DisposableBean {
     private static final Log LOG = LogFactory.getLog(JobPools.class);
 
     private final ConfigurableApplicationContext context;
-    private final Coordinator client;
+    private final Supplier<Coordinator> client;
     private final boolean isLocal;
     private final Supplier<Member> member;
     private final ApplicationStart start;
@@ -74,7 +75,7 @@ final class JobPools implements SmartLifecycle, DisposableBean {
         this.waits = waits;
         time = CoordinatorAutoConfiguration.timeOf(context);
         isLocal = !properties.enabled();
-        client = isLocal ? ClientTime.standaloneBuilder(time).connect() : context.getBean(Coordinator.class);
+        client = SingletonSupplier.of(this::findClient)::obtain;
         // The port of the web server is known only when that has started.
         member = SingletonSupplier.of(() -> ClientSettings.member(properties, context.getEnvironment()))::obtain;
         TermParts parts = new TermParts(
@@ -85,6 +86,16 @@ final class JobPools implements SmartLifecycle, DisposableBean {
                 context.getBean(LeaseListeners.class)::publish);
         application = new ApplicationMembership(
                 ClientSettings.pool(properties, context.getEnvironment()), isLocal, parts, waits, time);
+    }
+
+    /** Called at the first join, because the bean that declares the client may itself have work in a pool. */
+    private Coordinator findClient() {
+        if (isLocal) {
+            return ClientTime.standaloneBuilder(time).connect();
+        }
+        NamedBeanHolder<Coordinator> bean = context.getBeanFactory().resolveNamedBean(Coordinator.class);
+        context.getBeanFactory().registerDependentBean(bean.getBeanName(), NAME);
+        return bean.getBeanInstance();
     }
 
     /** Returns the application's own pool, which it joins only if it has work there. */
@@ -131,7 +142,7 @@ final class JobPools implements SmartLifecycle, DisposableBean {
     }
 
     private void join(ApplicationMembership pool) {
-        pool.join(client, member.get());
+        pool.join(client.get(), member.get());
         unelectable.ifPresent(pool.joined().orElseThrow()::unelectable);
     }
 
@@ -192,9 +203,11 @@ final class JobPools implements SmartLifecycle, DisposableBean {
                 || context.getBeanFactory().getDependentBeans(MembershipBean.NAME).length > 0) {
             add(application.name());
         }
-        context.getBean(PrimaryOnlyPostProcessor.class)
-                .poolsWithWork()
-                .forEach(pool -> add(pool.orElse(application.name())));
+        // The pool of a @Scheduled method is added with its task, which it may lack on this instance.
+        PrimaryOnlyPostProcessor wrappers = context.getBean(PrimaryOnlyPostProcessor.class);
+        wrappers.methods()
+                .filter(method -> !method.isScheduled() || method.handlesRequests() || wrappers.hasOtherScheduling())
+                .forEach(method -> add(method.pool().orElse(application.name())));
         if (!pools.containsKey(application.name())) {
             LOG.info("doesn't join the pool " + application.name() + ", because this instance has no work there");
         }
@@ -321,7 +334,7 @@ final class JobPools implements SmartLifecycle, DisposableBean {
         beginLeave();
         finishLeave();
         if (isLocal) {
-            client.close();
+            client.get().close();
         }
     }
 

@@ -107,22 +107,15 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         return startingThread;
     }
 
-    /**
-     * Returns the pools of the methods, also of beans that don't exist yet. Empty stands for that of the application. A
-     * {@code @Scheduled} method is work only if scheduling is enabled.
-     */
-    List<Optional<String>> poolsWithWork() {
+    /** Returns the guarded methods, also those of beans that don't exist yet. */
+    Stream<MethodSettings> methods() {
         Stream.of(beans().getBeanDefinitionNames())
                 .filter(name -> !beans().containsSingleton(name)
                         && !beans().getBeanDefinition(name).isAbstract())
                 .flatMap(name -> Stream.ofNullable(beans().getType(name, false)))
                 .filter(super::isEligible)
                 .forEach(type -> forEachPrimaryOnly(type, method -> settingsOf(method, type)));
-        boolean schedules = count(ScheduledAnnotationBeanPostProcessor.class) > 0;
-        return methods.values().stream()
-                .filter(method -> schedules || !method.isScheduled() || method.handlesRequests())
-                .map(MethodSettings::pool)
-                .toList();
+        return methods.values().stream();
     }
 
     /** @param type the class of the bean */

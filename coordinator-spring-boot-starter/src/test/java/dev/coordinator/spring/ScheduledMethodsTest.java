@@ -3,9 +3,13 @@ package dev.coordinator.spring;
 import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.job.JobScheduler.FailedPart;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -74,6 +79,26 @@ final class ScheduledMethodsTest {
             fails.set(false);
             advanceUntil(time, () -> parts.current().isEmpty());
         });
+    }
+
+    @Test
+    void classWithAJobMayDeclareTheClient() {
+        application
+                .withPropertyValues("coordinator.enabled=true")
+                .withUserConfiguration(OwnClient.class)
+                .run(context -> assertThat(context.getBean(Membership.class).isPrimary())
+                        .isTrue());
+    }
+
+    static class OwnClient {
+        @Bean
+        Coordinator client(Time time) {
+            return ClientTime.standaloneBuilder(time).connect();
+        }
+
+        @Scheduled(cron = "@yearly")
+        @PrimaryOnly
+        void archive() {}
     }
 
     private static Set<String> records(ApplicationContext context) {
