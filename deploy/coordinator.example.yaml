@@ -119,8 +119,8 @@ raft:
 #    certificate: /etc/coordinator/tls/n1.crt
 #    key: /etc/coordinator/tls/n1.key
 #    ca: /etc/coordinator/tls/ca.crt
-  # Time without messages from the leader after which an election starts. Unless you set it, slow links extend it, and
-  # leases below 5 s halve it. If you do, use the same on every node.
+  # Time without messages from the leader after which an election starts. Unless you set it, slow links extend it. If
+  # you do, use the same on every node.
 #  election_timeout: 600ms
   # A snapshot is written after this time or number of entries, if the log has changed.
 #  snapshot_interval: 10m

@@ -68,8 +68,8 @@
 \*   - A check-in is timestamped, committed and applied in one step. A late response stands for a slow commit.
 \*     Cluster time that no majority has committed is forgotten, as in the service.
 \*   - The model has no nodes. A new leader counts any part of the time since the last entry: all of it if it
-\*     received that entry at once, less if it lagged or was frozen, and nothing if it has restarted, has loaded
-\*     a snapshot, or runs a release that counts no election.
+\*     received that entry at once, less if it lagged or was frozen, and nothing if it has restarted or has
+\*     loaded a snapshot.
 \*   - The time that the application needs to stop is part of Slow.
 \*   - Responses that only tell an instance to stop (STANDBY, SUPERSEDED, EPOCH_ENDED) count as lost. An
 \*     instance may stop at any time anyway.

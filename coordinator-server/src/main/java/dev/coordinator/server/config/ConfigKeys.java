@@ -156,9 +156,9 @@ final class ConfigKeys {
     static final ConfigKey<Duration> ELECTION_TIMEOUT = ConfigKey.derived(
                     "raft.election_timeout",
                     ValueFormats.duration(Duration.ofMillis(200), Duration.ofSeconds(30)),
-                    "600ms, more over slow links, 300ms with short leases")
+                    "600ms, more over slow links")
             .declare(
-                    "Silence of the leader after which another node takes over. If you set it, it follows neither links nor leases: then use the same on every node, well above the slowest disk and round trip. See links.md.");
+                    "Silence of the leader after which another node takes over. If you set it, it doesn't follow the links: then use the same on every node, well above the slowest disk and round trip. See links.md.");
     static final ConfigKey<Duration> SNAPSHOT_INTERVAL = ConfigKey.of(
                     "raft.snapshot_interval",
                     ValueFormats.duration(Duration.ofSeconds(10), Duration.ofHours(24)),

@@ -5,27 +5,27 @@ import java.time.Duration;
 
 /**
  * Election timeout of one node: how long the leader may be silent, and how long a leader waits for a majority. Unless the
- * operator has set it, it follows the slowest link of the node, and on one network the shortest lease. Thread-safe.
+ * operator has set it, it follows the slowest link of the node. Thread-safe.
  *
  * <p>TCP sends a lost packet again after a round trip and 200 ms, and doubles that time if it is lost again. Two losses
  * in a row and a third one in the other direction delay the response to a heartbeat until six round trips and 920 ms after
  * the previous heartbeat. With 2 % loss that happens every few minutes, and must not cause an election.
  *
- * <p>Nodes need not agree on the timeout. Heartbeats suit the shortest one that another node may have, and no read or lease
- * relies on the time for which a node leads.
+ * <p>Nodes need not agree on the timeout. Heartbeats keep the interval that the {@linkplain #base base} gives them, and no
+ * read or lease relies on the time for which a node leads.
  */
 public final class ElectionTimeout {
 
     public static final Duration DEFAULT = Duration.ofMillis(600);
-
-    /** An election then needs about 0.7 s, which a floating address with a lease of 3 s outlasts. */
-    private static final Duration FOR_SHORT_LEASES = Duration.ofMillis(300);
 
     /** A busy machine may need some milliseconds to respond, which must not slow down a failover on one network. */
     static final Duration DISTANT = Duration.ofMillis(40);
 
     /** A link near the limit must not change the timeout with each measurement. */
     private static final Duration NEAR_AGAIN = Duration.ofMillis(30);
+
+    /** On a machine that is short of CPU, slow and fast responses alternate. The timeout must suit the slow ones. */
+    private static final Duration SHORTEN_AFTER = Duration.ofSeconds(10);
 
     /** Leaves room for a drained node's delay and a second round within the 20 s of guarantee 10. */
     private static final Duration MAX = Duration.ofSeconds(4);
@@ -36,13 +36,13 @@ public final class ElectionTimeout {
 
     private final Duration base;
     private final boolean isFixed;
-    private volatile Duration forLinks;
-    private volatile boolean hasShortLeases;
+    private volatile Duration current;
+    private long neededAtNanos;
 
     private ElectionTimeout(Duration base, boolean isFixed) {
         this.base = base;
         this.isFixed = isFixed;
-        this.forLinks = base;
+        this.current = base;
     }
 
     public static ElectionTimeout fixed(Duration timeout) {
@@ -71,28 +71,18 @@ public final class ElectionTimeout {
         return roundTrip.multipliedBy(5).compareTo(timeout.multipliedBy(2)) < 0;
     }
 
-    /** The timeout on one network without short leases. The limits for slow work and the delays of candidates derive from it. */
+    /** The timeout on one network. Heartbeats, checks of the leader and the limits for slow work derive from it. */
     public Duration base() {
         return base;
     }
 
     public Duration current() {
-        return isFixed || !extension().isZero() ? forLinks : ofNearNodes();
-    }
-
-    /** The timeout of a node that has neither a slow link nor a fixed timeout. Heartbeats derive from it. */
-    public Duration ofNearNodes() {
-        return hasShortLeases ? Comparators.min(base, FOR_SHORT_LEASES) : base;
-    }
-
-    /** The timeout without regard to short leases. */
-    public Duration forLinks() {
-        return forLinks;
+        return current;
     }
 
     /** How much the links add to the base; zero on one network. */
     public Duration extension() {
-        return forLinks.minus(base);
+        return current.minus(base);
     }
 
     public boolean isFixed() {
@@ -100,21 +90,18 @@ public final class ElectionTimeout {
     }
 
     /** Adapts to the round trip of the slowest link, and returns whether the timeout has changed. */
-    public synchronized boolean follow(Duration roundTrip) {
+    public synchronized boolean follow(Duration roundTrip, long nowNanos) {
         boolean isDistant = roundTrip.compareTo(extension().isZero() ? DISTANT : NEAR_AGAIN) >= 0;
         Duration wanted = isDistant && !isFixed ? Comparators.max(base, forDistantLink(roundTrip)) : base;
-        boolean isJitter = !wanted.equals(base) && wanted.minus(forLinks).abs().toMillis() <= STEP_MILLIS;
-        if (wanted.equals(forLinks) || isJitter) {
+        if (wanted.compareTo(current) < 0 && nowNanos - neededAtNanos < SHORTEN_AFTER.toNanos()) {
             return false;
         }
-        forLinks = wanted;
+        neededAtNanos = nowNanos;
+        boolean isJitter = !wanted.equals(base) && wanted.minus(current).abs().toMillis() <= STEP_MILLIS;
+        if (wanted.equals(current) || isJitter) {
+            return false;
+        }
+        current = wanted;
         return true;
-    }
-
-    /** Sets whether the cluster has short leases, and returns whether that has changed. */
-    public synchronized boolean followLeases(boolean areShort) {
-        boolean hasChanged = hasShortLeases != areShort;
-        hasShortLeases = areShort;
-        return hasChanged;
     }
 }

@@ -1,7 +1,6 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.google.common.collect.Comparators;
 import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -89,10 +88,10 @@ final class FastFailureDetector {
             return;
         }
         shortened = true;
-        Duration timeout = electionTimeout.forLinks().dividedBy(TIMEOUT_DIVISOR);
+        Duration timeout = electionTimeout.current().dividedBy(TIMEOUT_DIVISOR);
         leaderTimeouts.set(timeout.multipliedBy(1 + survivorsBefore(lostLeader)), timeout);
         LOG.info("event=leader-connection-closed leader={}", lostLeader.getEndpoint());
-        var _ = time.schedule(electionTimeout.forLinks(), () -> executor.execute(this::restoreTimeouts));
+        var _ = time.schedule(electionTimeout.current(), () -> executor.execute(this::restoreTimeouts));
     }
 
     /** Called when the election timeout has changed. */
@@ -103,8 +102,7 @@ final class FastFailureDetector {
     /** Over slow links a follower checks as often as on one network, so it needs little more than one timeout. */
     private synchronized void setUsualTimeouts() {
         if (!shortened) {
-            Duration timeout = electionTimeout.current();
-            leaderTimeouts.set(Comparators.min(electionTimeout.base(), timeout), timeout);
+            leaderTimeouts.set(electionTimeout.base(), electionTimeout.current());
         }
     }
 

@@ -1,25 +1,20 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
-import com.alipay.sofa.jraft.core.Replicator;
-import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
-import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.storage.LogManager;
-import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.server.membership.ProgressRule;
@@ -32,7 +27,6 @@ import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -255,28 +249,6 @@ final class JRaftWorkarounds {
     void setLeaderTimeouts(Duration checkInterval, Duration maxSilence) {
         node.resetElectionTimeoutMs(Math.toIntExact(checkInterval.toMillis()));
         node.getOptions().setElectionTimeoutMs(Math.toIntExact(maxSilence.toMillis()));
-    }
-
-    /**
-     * Adapts the interval of heartbeats to the election timeout. JRaft keeps the one with which the node has started: each
-     * replicator copies it from the options of its group. The node's lock keeps a new one from copying the old value.
-     */
-    void updateHeartbeatInterval() {
-        Lock lock = (Lock) field(NodeImpl.class, "writeLock", node);
-        lock.lock();
-        try {
-            int millis = Math.toIntExact(electionTimeout.ofNearNodes().toMillis())
-                    / node.getRaftOptions().getElectionHeartbeatFactor();
-            ReplicatorGroup group = (ReplicatorGroup) field(NodeImpl.class, "replicatorGroup", node);
-            ((ReplicatorOptions) field(ReplicatorGroupImpl.class, "commonOptions", group))
-                    .setDynamicHeartBeatTimeoutMs(millis);
-            for (ThreadId replicator : group.listReplicators()) {
-                ((ReplicatorOptions) field(Replicator.class, "options", replicator.getData()))
-                        .setDynamicHeartBeatTimeoutMs(millis);
-            }
-        } finally {
-            lock.unlock();
-        }
     }
 
     /**

@@ -317,28 +317,13 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     public void linksMeasured(Duration roundTrip, Set<NodeId> witnesses) {
         otherWitnesses = witnesses;
         slowestRoundTrip = roundTrip;
-        if (!stopping && electionTimeout.follow(roundTrip)) {
-            applyElectionTimeout();
+        if (!stopping && electionTimeout.follow(roundTrip, time.nanoTime())) {
+            LOG.info(
+                    "event=election-timeout-changed timeout_ms={} round_trip_ms={}",
+                    electionTimeout.current().toMillis(),
+                    roundTrip.toMillis());
+            failureDetector.timeoutChanged();
         }
-    }
-
-    /** Sets whether the cluster has leases that need fast elections. Doesn't block. */
-    public void followLeases(boolean areShort) {
-        Duration before = electionTimeout.current();
-        if (!stopping && electionTimeout.followLeases(areShort)) {
-            executors.requests.execute(workarounds::updateHeartbeatInterval);
-            if (!electionTimeout.current().equals(before)) {
-                applyElectionTimeout();
-            }
-        }
-    }
-
-    private void applyElectionTimeout() {
-        LOG.info(
-                "event=election-timeout-changed timeout_ms={} round_trip_ms={}",
-                electionTimeout.current().toMillis(),
-                slowestRoundTrip.toMillis());
-        failureDetector.timeoutChanged();
     }
 
     /** Of the links from this node; zero until they are measured. */

@@ -15,7 +15,7 @@ class ElectionTimeoutTest {
     @ParameterizedTest
     @CsvSource({"0, 600", "39, 600", "40, 1200", "80, 1500", "150, 1900", "300, 2800", "500, 4000", "1900, 4000"})
     void followsTheRoundTrip(long roundTripMillis, long timeoutMillis) {
-        timeout.follow(ofMillis(roundTripMillis));
+        timeout.follow(ofMillis(roundTripMillis), 0);
 
         assertThat(timeout.current()).hasMillis(timeoutMillis);
     }
@@ -24,58 +24,36 @@ class ElectionTimeoutTest {
     void staysAsTheOperatorHasSetIt() {
         ElectionTimeout fixed = ElectionTimeout.fixed(ofMillis(600));
 
-        assertThat(fixed.follow(ofMillis(300))).isFalse();
+        assertThat(fixed.follow(ofMillis(300), 0)).isFalse();
         assertThat(fixed.current()).hasMillis(600);
     }
 
     @Test
-    void isHalvedWhileThereAreShortLeases() {
-        assertThat(timeout.followLeases(true)).isTrue();
-        assertThat(timeout.followLeases(true)).isFalse();
-        assertThat(timeout.current()).hasMillis(300);
-        assertThat(timeout.base()).hasMillis(600);
-        assertThat(timeout.extension()).isZero();
-
-        assertThat(timeout.followLeases(false)).isTrue();
-        assertThat(timeout.current()).hasMillis(600);
-        assertThat(timeout.ofNearNodes()).hasMillis(600);
-    }
-
-    @Test
-    void slowLinkComesBeforeShortLeases() {
-        timeout.followLeases(true);
-
-        timeout.follow(ofMillis(80));
-        assertThat(timeout.current()).hasMillis(1_500);
-        assertThat(timeout.ofNearNodes()).hasMillis(300);
-
-        timeout.follow(ofMillis(1));
-        assertThat(timeout.current()).hasMillis(300);
-    }
-
-    @Test
-    void shortLeasesChangeOnlyTheHeartbeatsOfAFixedTimeout() {
-        ElectionTimeout fixed = ElectionTimeout.fixed(ofSeconds(2));
-
-        fixed.followLeases(true);
-
-        assertThat(fixed.current()).hasMillis(2_000);
-        assertThat(fixed.ofNearNodes()).hasMillis(300);
-    }
-
-    @Test
     void jitterChangesNothing() {
-        assertThat(timeout.follow(ofMillis(41))).isTrue();
+        assertThat(timeout.follow(ofMillis(41), 0)).isTrue();
 
-        assertThat(timeout.follow(ofMillis(38))).isFalse();
-        assertThat(timeout.follow(ofMillis(45))).isFalse();
+        assertThat(timeout.follow(ofMillis(38), 0)).isFalse();
+        assertThat(timeout.follow(ofMillis(45), 0)).isFalse();
     }
 
     @Test
-    void returnsToTheBaseWhenTheLinksAreFastAgain() {
-        timeout.follow(ofMillis(300));
+    void returnsToTheBaseWhenTheLinksHaveBeenFastForTenSeconds() {
+        timeout.follow(ofMillis(300), 0);
 
-        assertThat(timeout.follow(ofMillis(1))).isTrue();
+        assertThat(timeout.follow(ofMillis(1), ofSeconds(10).toNanos() - 1)).isFalse();
+        assertThat(timeout.follow(ofMillis(1), ofSeconds(10).toNanos())).isTrue();
         assertThat(timeout.extension()).isZero();
+    }
+
+    @Test
+    void changesOnceWhileSlowAndFastResponsesAlternate() {
+        assertThat(timeout.follow(ofMillis(80), 0)).isTrue();
+
+        for (int second = 1; second < 60; second++) {
+            assertThat(timeout.follow(
+                            ofMillis(second % 5 == 0 ? 80 : 1),
+                            ofSeconds(second).toNanos()))
+                    .isFalse();
+        }
     }
 }

@@ -31,7 +31,7 @@ public final class FakeLinkOwner implements PeerStatusTracker.LinkOwner {
 
     @Override
     public void linksMeasured(Duration roundTrip, Set<NodeId> others) {
-        timeout.follow(roundTrip);
+        timeout.follow(roundTrip, 0);
         witnesses = others;
     }
 }

@@ -27,7 +27,7 @@ class CandidacyOrderTest {
     void witnessGoesLastAndDistantNodesTakeTurns(
             String nodes, String leader, String witnesses, long roundTripMillis, String delays) {
         ElectionTimeout timeout = ElectionTimeout.followingLinks(ElectionTimeout.DEFAULT);
-        timeout.follow(Duration.ofMillis(roundTripMillis));
+        timeout.follow(Duration.ofMillis(roundTripMillis), 0);
 
         assertThat(ids(nodes.replace(leader, "")).stream()
                         .map(self -> CandidacyOrder.delay(

@@ -69,7 +69,7 @@ final class CandidacyRuleTest {
     private static Survivor draw(SplittableRandom random) {
         Duration roundTrip = random.nextBoolean() ? Duration.ofMillis(1) : below(LONGEST_ROUND_TRIP, random);
         ElectionTimeout timeout = ElectionTimeout.followingLinks(BASE);
-        timeout.follow(roundTrip);
+        timeout.follow(roundTrip, 0);
         boolean hasStood = random.nextBoolean();
         return new Survivor(
                 roundTrip,

@@ -111,26 +111,11 @@ final class FastFailureDetectorTest {
     void slowLinkExtendsTheSilenceButNotTheIntervalOfChecks() {
         timeout = ElectionTimeout.followingLinks(ElectionTimeout.DEFAULT);
         FastFailureDetector loss = lossAt(B);
-        timeout.follow(Duration.ofMillis(300));
+        timeout.follow(Duration.ofMillis(300), 0);
 
         loss.timeoutChanged();
 
         assertThat(watches).containsExactly(new Watch(ElectionTimeout.DEFAULT, Duration.ofMillis(2_800)));
-    }
-
-    @Test
-    void shortLeasesHalveTheUsualTimeoutsButNotThoseAfterAClosedConnection() {
-        timeout = ElectionTimeout.followingLinks(ElectionTimeout.DEFAULT);
-        FastFailureDetector loss = lossAt(A);
-        currentLeader.set(C, 1);
-        timeout.followLeases(true);
-
-        loss.timeoutChanged();
-        loss.connectionClosed(C.toString());
-        currentLeader.set(B, 2);
-
-        Watch half = new Watch(Duration.ofMillis(300), Duration.ofMillis(300));
-        assertThat(watches).containsExactly(half, new Watch(Duration.ofMillis(150), Duration.ofMillis(150)), half);
     }
 
     private FastFailureDetector lossAt(PeerId self) {

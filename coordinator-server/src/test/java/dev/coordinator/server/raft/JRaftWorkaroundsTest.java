@@ -94,7 +94,7 @@ final class JRaftWorkaroundsTest {
 
     @Test
     void nodesTakeTurnsAgainAfterASplitVoteOverSlowLinks() {
-        timeout.follow(Duration.ofMillis(300));
+        timeout.follow(Duration.ofMillis(300), 0);
         node.turnDelay = Duration.ofSeconds(1);
         currentLeader.clear();
         time.advance(node.turnDelay);
@@ -109,7 +109,7 @@ final class JRaftWorkaroundsTest {
     @Test
     void drainedNodeAlsoWaitsForWhatSlowLinksAdd() {
         node.isDraining = true;
-        timeout.follow(Duration.ofMillis(300));
+        timeout.follow(Duration.ofMillis(300), 0);
 
         time.advance(Duration.ofMillis(3_000 + 2_200).minus(MOMENT));
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
@@ -122,7 +122,7 @@ final class JRaftWorkaroundsTest {
         AppendEntriesRequest heartbeat = AppendEntriesRequest.getDefaultInstance();
         assertThat(workarounds.timeoutMillis(heartbeat, 300)).isEqualTo(300);
 
-        timeout.follow(Duration.ofMillis(300));
+        timeout.follow(Duration.ofMillis(300), 0);
 
         assertThat(workarounds.timeoutMillis(heartbeat, 300)).isEqualTo(1_400);
         assertThat(workarounds.timeoutMillis(heartbeat, 5_000)).isEqualTo(5_000);

@@ -12,7 +12,6 @@ enum CoverageItem {
     ELECTIONS_AFTER_A_START("of those, with no entry received since their start"),
     ELECTIONS_AFTER_A_SNAPSHOT("of those, with no entry received since a snapshot"),
     ELECTIONS_AFTER_A_PAUSE("of those, with no entry received since a suspension"),
-    ELECTIONS_OF_EARLIER_RELEASES("of those, with a release that counts no election"),
     ELECTIONS_COUNTED("leaders whose first entry counts the election"),
     ENTRIES_LOST("entries appended and never committed"),
     OUTCOMES_UNKNOWN("commands whose outcome stayed unknown"),

@@ -42,9 +42,6 @@ final class SimulatedRaft implements ReplicatedLog {
     private long applied;
     private long lastContactNanos;
 
-    /** Release 1.6.0 doesn't tell its state machine that entries have arrived. */
-    private final boolean isEarlierRelease;
-
     /** What has happened to this node since it last received entries. */
     private final Set<CoverageItem> sinceEntries = EnumSet.of(CoverageItem.ELECTIONS_AFTER_A_START);
 
@@ -69,7 +66,6 @@ final class SimulatedRaft implements ReplicatedLog {
                 * SimulatedTime.MILLI
                 / 100;
         this.lastContactNanos = simulationContext.now();
-        this.isEarlierRelease = simulatedNode.random().percent(20);
     }
 
     void paused() {
@@ -191,9 +187,6 @@ final class SimulatedRaft implements ReplicatedLog {
         if (disk.last() > 0 && disk.at(disk.last()).isNoOp()) {
             coverage.count(CoverageItem.ELECTIONS_IN_A_ROW);
         }
-        if (isEarlierRelease) {
-            coverage.count(CoverageItem.ELECTIONS_OF_EARLIER_RELEASES);
-        }
     }
 
     private void becomeFollower(long term, Optional<SimulatedNode> newLeader) {
@@ -255,9 +248,7 @@ final class SimulatedRaft implements ReplicatedLog {
     private void receive(Append message) {
         if (message.entries.stream().anyMatch(entry -> !entry.isNoOp())) {
             sinceEntries.clear();
-            if (!isEarlierRelease) {
-                consumer.entriesArrived();
-            }
+            consumer.entriesArrived();
         }
         if (message.term < disk.term()) {
             long newer = disk.term();

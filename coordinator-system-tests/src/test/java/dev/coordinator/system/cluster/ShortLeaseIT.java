@@ -1,7 +1,6 @@
 package dev.coordinator.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
@@ -15,18 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a real node derives from a lease that an application has stated. */
 final class ShortLeaseIT {
 
-    private static final String HALVED = "event=election-timeout-changed timeout_ms=300";
-
     @Test
-    void shortLeaseSpeedsUpRenewalsAndElections(@TempDir Path folder) throws Exception {
+    void onlyAShortLeaseIsRenewedEarly(@TempDir Path folder) throws Exception {
         NodeCluster nodes = ClusterSpec.nodes(1).start(folder);
         try {
             assertThat(checkIn(nodes, "usual", 5_000).getNextCheckInMs()).isBetween(1_125L, 1_375L);
-            assertThat(nodes.node(0).output()).doesNotContain(HALVED);
-
             assertThat(checkIn(nodes, "short", 3_000).getNextCheckInMs()).isBetween(270L, 330L);
-            await("a shorter election timeout")
-                    .until(() -> nodes.node(0).output().contains(HALVED));
         } finally {
             nodes.stop();
         }

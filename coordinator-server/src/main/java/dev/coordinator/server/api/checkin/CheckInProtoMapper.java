@@ -9,7 +9,6 @@ import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.server.api.jobstatus.JobMessages;
 import dev.coordinator.server.api.message.EnumProtoMapper;
 import dev.coordinator.server.api.message.PoolProtoMapper;
-import dev.coordinator.server.replication.ShortLeases;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointWriteResult;

@@ -43,7 +43,6 @@ import dev.coordinator.server.replication.FailStop;
 import dev.coordinator.server.replication.Replica;
 import dev.coordinator.server.replication.ReplicaReader;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
-import dev.coordinator.server.replication.ShortLeases;
 import dev.coordinator.server.replication.Ticker;
 import dev.coordinator.server.revision.RevisionExchange;
 import dev.coordinator.server.revision.RevisionInstaller;
@@ -146,8 +145,7 @@ public final class CoordinatorNode implements AutoCloseable {
             ChangeLogger changes = new ChangeLogger(changePublisher, threads.logWriter());
             Outbox outbox = new Outbox(time);
             PublicKeyHolder keys = new PublicKeyHolder();
-            ShortLeases shortLeases = new ShortLeases(changes, time);
-            Replica replica = new Replica(commandPipeline, shortLeases, ticker, rosterHolder, outbox, keys);
+            Replica replica = new Replica(commandPipeline, changes, ticker, rosterHolder, outbox, keys);
             Webhooks webhooks = WebhookFactory.open(
                     configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads, time);
             StartupChecks.requireFreeAddresses(configuration);
@@ -292,7 +290,6 @@ public final class CoordinatorNode implements AutoCloseable {
                                 webhooks::tick,
                                 peerStatusTracker::tick,
                                 floor::tick,
-                                () -> log.followLeases(shortLeases.areInUse()),
                                 new PreferredSiteReader(reads, peerStatusTracker, leaderPlacement)::tick,
                                 () -> {
                                     commandPipeline.followLinks(log.slowestRoundTrip());

@@ -1,4 +1,4 @@
-package dev.coordinator.server.replication;
+package dev.coordinator.server.api.checkin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,22 +7,22 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.CheckInResult;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceAttributes;
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What follows from the responses to primaries with short leases, and from no others. */
+/** Only a primary with a short lease is asked to renew early. */
 final class ShortLeasesTest {
 
-    private final PipelineFixture node = PipelineFixture.following();
-    private final ShortLeases shortLeases = new ShortLeases(node, node.overflowing);
     private final LeaseStateMachine machine = new LeaseStateMachine();
 
     @ParameterizedTest
@@ -41,46 +41,27 @@ final class ShortLeasesTest {
         assertThat(ShortLeases.nextCheckIn(checkIn("b"))).isEqualTo(new NextCheckIn(750, false));
     }
 
-    @ParameterizedTest
-    @CsvSource({"1000, true", "3000, true", "4990, true", "5000, false", "120000, false"})
-    void leaseBelowFiveSecondsIsShort(long ttlMillis, boolean isShort) {
-        setLease(ttlMillis);
-        assertThat(shortLeases.areInUse()).isFalse();
-
-        checkIn("a");
-        checkIn("b");
-
-        assertThat(shortLeases.areInUse()).isEqualTo(isShort);
-    }
-
-    @Test
-    void shortLeaseIsForgottenAMinuteAfterItsLastRenewal() {
-        setLease(3_000);
-        checkIn("a");
-        node.time.advance(Duration.ofSeconds(59));
-        checkIn("a");
-
-        node.time.advance(Duration.ofSeconds(59));
-        checkIn("b");
-        assertThat(shortLeases.areInUse()).isTrue();
-
-        node.time.advance(Duration.ofSeconds(1));
-        assertThat(shortLeases.areInUse()).isFalse();
-    }
-
     private void setLease(long ttlMillis) {
         apply(new Command.SetPoolSettings(
                 new PoolName("orders"), SettingsOverrides.ofTiming(ttlMillis / 4, ttlMillis), new Requester("op", "")));
     }
 
     private CheckInResult checkIn(String instance) {
-        return (CheckInResult) apply(PipelineFixture.checkIn("orders", instance));
+        return (CheckInResult) apply(new Command.CheckIn(
+                new PoolName("orders"),
+                new InstanceId(instance),
+                IncarnationId.BARE,
+                List.of(),
+                0,
+                0,
+                InstanceAttributes.DEFAULT,
+                Command.ReportedEpoch.UNSPECIFIED,
+                false,
+                true));
     }
 
     private CommandResult apply(Command command) {
-        List<CommandResult> results =
-                machine.apply(new EntryTimestamp(ClusterTime.ZERO, 1), List.of(command), change -> {});
-        shortLeases.commandsCompleted(1, results);
-        return results.get(0);
+        return machine.apply(new EntryTimestamp(ClusterTime.ZERO, 1), List.of(command), _ -> {})
+                .getFirst();
     }
 }
