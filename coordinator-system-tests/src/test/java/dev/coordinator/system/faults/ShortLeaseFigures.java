@@ -44,6 +44,7 @@ final class ShortLeaseFigures {
     @Test
     void leaderFallsSilentTogetherWithAPrimary(@TempDir Path folder) throws Exception {
         NodeCluster nodes = ClusterSpec.nodes(3)
+                .withRaft("election_timeout: 300ms")
                 .withRaftTls(new TestAuthority("An authority"))
                 .start(folder);
         List<Coordinator> clients = new ArrayList<>();
