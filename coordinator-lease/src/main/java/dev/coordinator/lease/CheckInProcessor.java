@@ -114,7 +114,7 @@ final class CheckInProcessor {
 
     /** @param isNew whether the instance was just added, with room for all that it reports */
     private CommandResult checkIn(Pool pool, Instance instance, Command.CheckIn checkIn, boolean isNew) {
-        SenderCheck senderCheck = SenderCheck.of(pool, instance, checkIn);
+        SenderCheck senderCheck = SenderCheck.of(context, instance, checkIn);
         boolean speaksForInstance = senderCheck == SenderCheck.IS_CURRENT || senderCheck == SenderCheck.BECOMES_CURRENT;
         Optional<Refusal> refusal =
                 speaksForInstance && !isNew ? refusalOfReturn(instance, checkIn.account()) : Optional.empty();
@@ -135,10 +135,16 @@ final class CheckInProcessor {
                 long nonce = instance.incarnationHistory().challenge(checkIn.incarnation(), idAllocator.nextNonce());
                 yield result(
                         instance,
+                        false,
                         RoleAssignment.standby(RoleReason.PROVE_INCARNATION),
                         checkIn.seq(),
                         nonce,
                         checkpoints.write(pool, checkIn, false));
+            }
+            case MAY_BE_DUPLICATE -> {
+                BareDuplicates.record(context, instance, checkIn.attributes().address());
+                RoleAssignment standby = RoleAssignment.standby(RoleReason.PREDECESSOR_HOLDS);
+                yield result(instance, false, standby, checkIn.seq(), 0, checkpoints.write(pool, checkIn, false));
             }
             case BECOMES_CURRENT -> {
                 replaceIncarnation(pool, instance, checkIn);
@@ -177,7 +183,7 @@ final class CheckInProcessor {
             transitions.endLeaseOfPredecessor(instance, transitions.releasedBy(checkIn.attributes()));
             pools.reschedule(context, pool);
         }
-        return result(instance, RoleAssignment.superseded(reason), checkIn.seq(), 0, extras);
+        return result(instance, false, RoleAssignment.superseded(reason), checkIn.seq(), 0, extras);
     }
 
     /** A release that names an epoch ends that epoch only. */
@@ -234,6 +240,7 @@ final class CheckInProcessor {
     }
 
     private CommandResult applyReport(Instance instance, Command.CheckIn received, boolean isNew) {
+        BareDuplicates.forgetIfOver(context, instance);
         JobProcessor jobs = new JobProcessor(context, instance.pool());
         Command.CheckIn checkIn =
                 received.jobs().isEmpty() ? received : received.withJobs(jobs.completed(instance, received.jobs()));
@@ -352,7 +359,7 @@ final class CheckInProcessor {
         if (full.isPresent() && instance.attributes().leaseTtlMillis() != 0) {
             extras = extras.withLeaseTtlNotice(StatedLeaseRules.notice(context, instance, ttlCap));
         }
-        CommandResult answer = result(instance, roleAssignment, seq, 0, extras);
+        CommandResult answer = result(instance, true, roleAssignment, seq, 0, extras);
         if (!onlyExtendsDeadlines || hasNewSettings || !(pool.leaseState() instanceof LeaseState.Held)) {
             pools.reschedule(context, pool);
             budget.notePeak(pool);
@@ -362,19 +369,24 @@ final class CheckInProcessor {
         return answer;
     }
 
+    /** @param isAccepted whether the check-in was applied to the instance */
     private CommandResult result(
-            Instance instance, RoleAssignment roleAssignment, long seq, long nonce, CheckInExtras extras) {
+            Instance instance,
+            boolean isAccepted,
+            RoleAssignment roleAssignment,
+            long seq,
+            long nonce,
+            CheckInExtras extras) {
         Pool pool = instance.pool();
         boolean isSuperseded = roleAssignment.role() == Role.SUPERSEDED;
-        boolean isAccepted = nonce == 0 && !isSuperseded;
         NextCheckIn next;
-        if (isAccepted) {
+        if (isAccepted && !isSuperseded) {
             next = roleAssignment.reason() == RoleReason.PREDECESSOR_HOLDS && context.usesRules(RulesVersion.V3)
                     ? CheckInScheduler.nextAfterReplacement(pool, instance, context.now())
                     : CheckInScheduler.next(pool, instance, context.now());
             instance.setNextCheckIn(context.now(), next);
         } else {
-            next = isSuperseded ? CheckInScheduler.regular(pool) : NextCheckIn.exactly(NextCheckIn.FLOOR_MILLIS);
+            next = nonce == 0 ? CheckInScheduler.regular(pool) : NextCheckIn.exactly(NextCheckIn.FLOOR_MILLIS);
         }
         return new CommandResult.CheckInResult(
                 pool.name(),
@@ -390,7 +402,7 @@ final class CheckInProcessor {
                 seq,
                 nonce,
                 // Renewals would never bring what wasn't stored.
-                isAccepted && extras.budgetNotice().isEmpty() ? instance.handle() : RenewalHandle.NONE,
+                isAccepted && !isSuperseded && extras.budgetNotice().isEmpty() ? instance.handle() : RenewalHandle.NONE,
                 isSuperseded ? Optional.of(instance.incarnationInfo()) : Optional.empty(),
                 extras);
     }
@@ -419,12 +431,18 @@ final class CheckInProcessor {
         /** An operator evicted the sender, which is never accepted again. */
         WAS_EVICTED,
         /** The sender names no incarnation, but the instance has one. */
-        MUST_IDENTIFY;
+        MUST_IDENTIFY,
+        /** The sender names no incarnation, and may not be the one that holds the lease: see {@link BareDuplicates}. */
+        MAY_BE_DUPLICATE;
 
-        static SenderCheck of(Pool pool, Instance instance, Command.CheckIn checkIn) {
+        static SenderCheck of(ApplyContext context, Instance instance, Command.CheckIn checkIn) {
+            Pool pool = instance.pool();
             IncarnationId sender = checkIn.incarnation();
             IncarnationId current = instance.incarnation();
             boolean occupied = isOccupied(pool, instance);
+            if (sender.isBare() && BareDuplicates.mayBeFromOther(context, instance, checkIn)) {
+                return MAY_BE_DUPLICATE;
+            }
             if (sender.equals(current)) {
                 return sender.isBare() ? IS_CURRENT : ofCurrentIncarnation(pool, instance);
             }

@@ -40,6 +40,13 @@ record LeaveProcessor(ApplyContext context, Pools pools) {
         if (instance.hasEnded()) {
             return new CommandResult.Left(Optional.empty());
         }
+        if (BareDuplicates.mayBeFromOther(context, instance, "")) {
+            return CommandResult.Rejected.of(
+                    RejectionReason.INCARNATION_REQUIRED,
+                    "incarnation",
+                    "set, because two clients use this id, and the other one may hold the lease",
+                    leave.incarnation().toString());
+        }
         if (!leave.incarnation().isBare() && leave.seq() <= instance.seq()) {
             return CommandResult.Rejected.staleSequence(leave.seq(), instance.seq());
         }

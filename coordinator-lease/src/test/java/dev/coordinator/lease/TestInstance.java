@@ -49,6 +49,11 @@ final class TestInstance {
         return this;
     }
 
+    TestInstance address(String address) {
+        instanceAttributes = instanceAttributes.withAddress(address);
+        return this;
+    }
+
     TestInstance priority(int priority) {
         instanceAttributes = instanceAttributes.withPriority(priority);
         return this;

@@ -88,7 +88,7 @@ final class BalancersIT {
         int haproxy = balancer("haproxy.cfg", "haproxy", "-db", "-f");
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(served(haproxy)).isEqualTo("200 a"));
 
-        checkIn("a", "{\"address\": \"a.test:" + portOf("a") + "\"}");
+        checkIn("a", "{\"holdingEpoch\": 1, \"address\": \"a.test:" + portOf("a") + "\"}");
         int nginx = balancer("nginx.conf", "nginx", "-e", "stderr", "-p", folder + "/", "-c");
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(served(nginx)).isEqualTo("200 a"));
     }

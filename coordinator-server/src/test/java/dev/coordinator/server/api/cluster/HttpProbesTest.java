@@ -125,7 +125,7 @@ final class HttpProbesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "x y", "evil\\r\\nSet-Cookie: a", "a@b", "host:80/path", "ü"})
     void invalidAddressIsNotSentAsAHeader(String address) throws Exception {
-        http.post(A + ":checkIn", "{\"address\": \"" + address + "\"}");
+        http.post(A + ":checkIn", "{\"holdingEpoch\": 1, \"address\": \"" + address + "\"}");
 
         HttpResponse<String> plain = http.get(PRIMARY);
         HttpResponse<String> redirect = http.get(PRIMARY + "?redirect=http");
