@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** State of pools without a log. Reads succeed at once, or fail. */
-final class PoolState implements StateReader {
+public final class PoolState implements StateReader {
 
     private final LeaseStateMachine machine = new LeaseStateMachine();
     private volatile Optional<CommandFailure> failure = Optional.empty();
@@ -28,7 +28,7 @@ final class PoolState implements StateReader {
     private long millis;
 
     /** Checks an instance in; the first one of a pool becomes primary. */
-    PoolState checkIn(String pool, String instance, String address) {
+    public PoolState checkIn(String pool, String instance, String address) {
         return apply(new Command.CheckIn(
                 new PoolName(pool),
                 new InstanceId(instance),
@@ -51,7 +51,7 @@ final class PoolState implements StateReader {
         return apply(new Command.Barrier());
     }
 
-    private PoolState apply(Command command) {
+    public PoolState apply(Command command) {
         machine.apply(new EntryTimestamp(new ClusterTime(millis), millis), List.of(command), change -> {});
         return this;
     }

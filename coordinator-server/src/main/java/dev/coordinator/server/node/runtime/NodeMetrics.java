@@ -6,16 +6,11 @@ import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolName;
-import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.StateStatistics;
 import dev.coordinator.lease.StateUsage;
-import dev.coordinator.server.api.job.JobScan;
-import dev.coordinator.server.api.jobstatus.JobStatus;
-import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import dev.coordinator.server.config.RequiredPoolCount;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.metrics.CheckInMetrics;
-import dev.coordinator.server.metrics.JobFindingCount;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.metrics.MetricsRegistry.LogPosition;
 import dev.coordinator.server.replication.CommandSubmitter;
@@ -29,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +46,7 @@ final class NodeMetrics implements LogMetrics {
     private final RequiredPools requiredPools;
     private final Time time;
     private final JvmHeap heap;
+    private final JobFindingCounter jobs;
     private final AtomicLong commits = new AtomicLong();
     private final AtomicLong commitNanos = new AtomicLong();
     private volatile Consumer<Runnable> lastCount = Runnable::run;
@@ -59,6 +54,7 @@ final class NodeMetrics implements LogMetrics {
     /** @param poolsShown number of pools with their own series */
     NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools, JvmHeap heap, Time time) {
         this.heap = heap;
+        this.jobs = new JobFindingCounter(metricsRegistry.state()::updateJobs, time);
         this.time = time;
         this.requiredPools = requiredPools;
         this.metricsRegistry = metricsRegistry;
@@ -201,23 +197,8 @@ final class NodeMetrics implements LogMetrics {
     }
 
     private void read(StateReader stateReader, Runnable then) {
-        new PoolCount(stateReader, () -> countJobs(stateReader, () -> lastCount.accept(then))).from(Optional.empty());
-    }
-
-    private void countJobs(StateReader stateReader, Runnable then) {
-        JobFindingCount count = new JobFindingCount();
-        Predicate<PoolView> visitor = pool -> {
-            for (JobStatus status : JobStatus.allOf(pool, time.millis())) {
-                status.troubles().keySet().forEach(kind -> count.add(pool.name(), status.name(), kind));
-            }
-            JobStatus.hostDifference(pool).ifPresent(text -> count.add(pool.name(), "", JobTrouble.DIFFERS));
-            return true;
-        };
-        Runnable done = () -> {
-            metricsRegistry.state().updateJobs(count);
-            then.run();
-        };
-        new JobScan(stateReader, "", visitor, done, failure -> then.run()).after(Optional.empty());
+        new PoolCount(stateReader, () -> jobs.refresh(stateReader, () -> lastCount.accept(then)))
+                .from(Optional.empty());
     }
 
     /** Always returns a page: any failure becomes status 500. */
