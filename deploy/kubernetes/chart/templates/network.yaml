@@ -30,21 +30,6 @@ spec:
     - {name: dns, port: {{ . }}, targetPort: dns, protocol: UDP}
     - {name: dns-tcp, port: {{ . }}, targetPort: dns-tcp}
     {{- end }}
-{{- with include "coordinator.dnsPort" . }}
----
-# For resolvers, while no node has a leader: any node. It remembers each primary until that lease could have ended.
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $.Release.Name }}-any
-  labels: {{- include "coordinator.labels" $ | nindent 4 }}
-spec:
-  publishNotReadyAddresses: true
-  selector: {{- include "coordinator.selector" $ | nindent 4 }}
-  ports:
-    - {name: dns, port: {{ . }}, targetPort: dns, protocol: UDP}
-    - {name: dns-tcp, port: {{ . }}, targetPort: dns-tcp}
-{{- end }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

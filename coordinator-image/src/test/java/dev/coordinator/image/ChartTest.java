@@ -358,10 +358,6 @@ final class ChartTest {
                         .flatMap(service -> ((Service) service).getSpec().getPorts().stream()))
                 .filteredOn(port -> port.getPort() == 7453)
                 .hasSize(2);
-        assertThat(objects)
-                .filteredOn(object -> object.getMetadata().getName().equals("ha-any"))
-                .singleElement()
-                .matches(service -> ((Service) service).getSpec().getPublishNotReadyAddresses());
         assertThat(first(NetworkPolicy.class, objects)
                         .getSpec()
                         .getIngress()

@@ -36,7 +36,6 @@ import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,7 @@ import java.util.function.Supplier;
 /**
  * DNS server of a node, over UDP and TCP.
  *
- * <p>Each answer about a pool comes from a linearizable read, or without a quorum from the {@link LastKnownState}. One
+ * <p>Each answer about a pool comes from a linearizable read, or during an election from the {@link LastKnownState}. One
  * thread reads all queries, so a flood takes no more than that.
  */
 public final class DnsServer implements AutoCloseable {
@@ -64,10 +63,11 @@ public final class DnsServer implements AutoCloseable {
     /** A small part of the reads that may wait, so that a flood of queries leaves room for the API. */
     private static final int MAX_PENDING = 1_000;
 
-    /** An election is usually over by then, and clients wait longer. */
-    private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    /**
+     * An election is usually over by then. A node with an older state may be cut off from a majority that has replaced the
+     * primary, and only SERVFAIL makes a resolver ask another node.
+     */
+    static final long MAX_STATE_AGE_MILLIS = 5_000;
 
     private final DnsZone zone;
     private final Optional<AccessControl> access;
@@ -198,15 +198,25 @@ public final class DnsServer implements AutoCloseable {
     /** The own state is never used at once, so that a resolver that asks several nodes hears one with a quorum first. */
     private CompletableFuture<DnsAnswer> answer(PoolQuestion question) {
         CompletableFuture<DnsAnswer> answer = new CompletableFuture<>();
+        CompletableFuture<DnsAnswer> withoutLeader = new CompletableFuture<>();
         Future<?> patience = time.schedule(
                 LastKnownState.PATIENCE,
-                () -> LastKnownState.read(
-                        stateReader,
-                        question.pool(),
-                        question::read,
-                        found -> found.ifPresent(
-                                known -> answer.complete(answer(question, known.result(), known.ageMillis())))));
-        read(question, time.nanoTime() + ELECTION_NANOS, answer);
+                () -> LastKnownState.read(stateReader, question.pool(), question::read, found -> {
+                    if (found.isPresent() && found.get().ageMillis() <= MAX_STATE_AGE_MILLIS) {
+                        answer.complete(answer(
+                                question, found.get().result(), found.get().ageMillis()));
+                    } else {
+                        var _ = withoutLeader.thenAccept(answer::complete);
+                    }
+                }));
+        long beganNanos = time.nanoTime();
+        stateReader.readLinearizable(
+                question::read,
+                ReadCallback.of(
+                        (_, found) -> answer.complete(
+                                answer(question, found, time.since(beganNanos).toMillis() + 1)),
+                        failure -> (failure == CommandFailure.NO_LEADER ? withoutLeader : answer)
+                                .complete(DnsAnswer.without(Result.FAILED))));
         return answer.whenComplete((_, _) -> patience.cancel(false));
     }
 
@@ -238,30 +248,6 @@ public final class DnsServer implements AutoCloseable {
         CallerCredentials none = new CallerCredentials(Optional.empty(), PresentedCertificate.NONE, false, client);
         return access.get().authenticate(none) instanceof Authenticated(var anonymous)
                 && anonymous.isPermitted(RequiredPermission.ofPool(Permission.READ, pool));
-    }
-
-    private void read(PoolQuestion question, long retryUntilNanos, CompletableFuture<DnsAnswer> reply) {
-        long beganNanos = time.nanoTime();
-        stateReader.readLinearizable(question::read, new ReadCallback<Optional<List<MatchingInstance>>>() {
-            @Override
-            public void succeeded(long logIndex, Optional<List<MatchingInstance>> found) {
-                long ageMillis = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - beganNanos) + 1;
-                reply.complete(answer(question, found, ageMillis));
-            }
-
-            @Override
-            public void failed(CommandFailure commandFailure) {
-                if (commandFailure == CommandFailure.NO_LEADER
-                        && !reply.isDone()
-                        && time.nanoTime() - retryUntilNanos < 0
-                        && !loops.group().isShuttingDown()) {
-                    var _ = time.schedule(
-                            RETRY_DELAY, () -> loops.group().execute(() -> read(question, retryUntilNanos, reply)));
-                } else {
-                    reply.complete(DnsAnswer.without(Result.FAILED));
-                }
-            }
-        });
     }
 
     /** Queries over one TCP connection, which may overlap (RFC 7766). */

@@ -186,54 +186,29 @@ final class DnsAnswersTest {
     }
 
     @Test
-    void queryWaitsForTheNextLeader() {
+    void duringAnElectionThePrimaryStaysButANodeWithAQuorumAnswersFirst() {
         state.failWith(Optional.of(CommandFailure.NO_LEADER));
-        List<ByteBuf> responses = send(Dig.query("billing.primary.c.test", "A"));
-        assertThat(responses).isEmpty();
-
-        state.failWith(Optional.empty());
-        time.advanceToNextTimer();
-        await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.ANSWERED));
-    }
-
-    @Test
-    void queryFailsAfterTwoSecondsWithoutALeader() {
-        state.failWith(Optional.of(CommandFailure.NO_LEADER));
-        assertThat(send(Dig.query("billing.primary.c.test", "A"))).isEmpty();
-
-        assertFailsAfterTheElection();
-    }
-
-    @Test
-    void withoutALeaderThePrimaryStaysButANodeWithAQuorumAnswersFirst() {
-        state.failWith(Optional.of(CommandFailure.NO_LEADER));
-        state.setAge(Optional.of(Duration.ofSeconds(119)));
+        state.setAge(Optional.of(Duration.ofMillis(DnsServer.MAX_STATE_AGE_MILLIS)));
         List<ByteBuf> responses = send(Dig.query("billing.primary.c.test", "A"));
         assertThat(responses).isEmpty();
 
         time.advance(LastKnownState.PATIENCE);
 
-        await().untilAsserted(() -> assertThat(responses).map(Dig::print).containsExactly("NOERROR, A 0 10.0.0.7"));
+        await().untilAsserted(() -> assertThat(responses).map(Dig::print).containsExactly("NOERROR, A 1 10.0.0.7"));
     }
 
-    /** An empty answer would keep the resolver from asking the next node. */
+    /** An empty answer would keep the resolver from asking the next node. No age: the node has just started. */
     @ParameterizedTest
-    @CsvSource({"billing, 120", "unknown, 0"})
-    void withoutALeaderAndALeaseThatLastsTheQueryFails(String pool, int ageSeconds) {
+    @CsvSource({"billing, 0, 5001", "billing, 118, 2000", "billing, 0,", "unknown, 0, 0"})
+    void withoutALeaderAndARecentLeaseTheQueryFails(String pool, int passedSeconds, Long ageMillis) {
+        state.passSeconds(passedSeconds);
         state.failWith(Optional.of(CommandFailure.NO_LEADER));
-        state.setAge(Optional.of(Duration.ofSeconds(ageSeconds)));
-        assertThat(send(Dig.query(pool + ".primary.c.test", "A"))).isEmpty();
+        state.setAge(Optional.ofNullable(ageMillis).map(Duration::ofMillis));
+        List<ByteBuf> responses = send(Dig.query(pool + ".primary.c.test", "A"));
 
-        assertFailsAfterTheElection();
-    }
+        time.advance(LastKnownState.PATIENCE);
 
-    /** The event loop may read the clock while that advances, and then sets one more timer. */
-    private void assertFailsAfterTheElection() {
-        time.advance(Duration.ofSeconds(2));
-        await().untilAsserted(() -> {
-            time.advance(Duration.ofMillis(10));
-            assertThat(results).containsExactly(DnsAnswer.Result.FAILED);
-        });
+        await().untilAsserted(() -> assertThat(responses).map(Dig::print).containsExactly("SERVFAIL"));
     }
 
     @Test

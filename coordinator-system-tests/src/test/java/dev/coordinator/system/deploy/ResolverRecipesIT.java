@@ -104,6 +104,27 @@ final class ResolverRecipesIT {
     }
 
     @Test
+    void unboundAsksAnotherNodeAfterServfail() throws Exception {
+        Path settings = Files.writeString(
+                folder.resolve("unbound.conf"),
+                """
+                server:
+                    port: 5304
+                    username: ""
+                    chroot: ""
+                    pidfile: ""
+                    use-syslog: no
+                """ + Files.readString(recipe("/etc/unbound/unbound.conf.d/coordinator-zone.conf")));
+        host.start("unbound", InstalledTools.require("unbound") + " -d -c " + settings);
+
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            for (int i = 0; i < 30; i++) {
+                assertThat(dig("@127.0.0.1 -p 5304", "billing" + ZONE)).isEqualTo("10.0.0.7");
+            }
+        });
+    }
+
+    @Test
     void resolvedSendsOnlyTheZoneThroughDnsmasq() throws Exception {
         Path resolved = InstalledTools.require("systemd-resolved");
         Path networkd = Path.of("/lib/systemd/systemd-networkd");
