@@ -65,9 +65,12 @@ final class HaproxyGuideIT {
         checkIn("orders-1");
         checkIn("orders-2");
         startHaproxy();
-        // HAProxy takes all servers for healthy until it has checked them.
-        await("only the primary is served")
-                .until(() -> IntStream.range(0, 4).allMatch(any -> visit().equals("200 orders-1")));
+        // Also before the first checks, while HAProxy takes both servers for healthy.
+        assertThat(await("HAProxy listens")
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(this::visit, seen -> seen.startsWith("200")))
+                .isEqualTo("200 orders-1");
+        assertPrimaryIsServedFor(Duration.ofSeconds(1), "HAProxy has just started");
 
         int killed = leader();
         cluster.process(killed).kill();
