@@ -38,6 +38,8 @@
 \*   EpochsOutliveRestore: epochs continue from the backup (S2 in 10 steps)
 \*   Tombstone: the name of a deleted pool grants at once (S1 in 7 steps, S5 in 3 steps)
 \*   QuietAfterRestore: a restored pool grants at once (S1 in 7 steps)
+\*   WaitForDefaultTtl: a cluster that has lost all volumes waits only for the lease that its first instance
+\*       states, as in version 10 of the rules (S1 in 10 steps)
 \*   CapNeverRises: an operator sets a TTL above the cap that a backup contains (S5 in 6 steps)
 \*   NudgeIsNoGrant: an instance treats a nudge ("check in now") as a grant (S3 in 10 steps, S1 in 15 steps)
 \*   DesignatedHoldsNothing: the lease is granted without a check-in (S3 in 10 steps)
@@ -86,6 +88,8 @@
 \*   - The preferred site of version 5 only affects the choice too. Its TTL cap is the feature "cap": a backup
 \*     may be of any earlier time, so a restore relies on the lowest cap that was ever in force. The model
 \*     sets a cap only when no longer lease is left; the service adds the rest of such leases to the wait.
+\*   - With "volumes", the largest TTL is the default. A longer lease of a lost cluster is safe only if an
+\*     instance states it to the new one in time, which the model leaves out.
 \*   - With "checkpoints", every check-in that a process builds while it holds a lease writes. The model has
 \*     no values, only who has the latest ones.
 
@@ -424,6 +428,15 @@ Restore ==                                                 \* an empty backup: l
   /\ members' = TLCEval([i \in Instances |-> Empty])
   /\ reading' = applied /\ waited' = 0                     \* a new cluster, a new leader
   /\ ~stable /\ UNCHANGED <<now, gain, applied, ttl, procs, net, ghosts>>
+LoseVolumes ==                                             \* an empty cluster; the first instance states any TTL
+  /\ Has("volumes") /\ pool.state # "quiet" /\ \E i \in Instances : members[i] # Empty
+  /\ ttl' \in Ttls /\ cap' = Largest(Ttls)
+  /\ pool' = [Vacant EXCEPT !.state = "quiet",
+                            !.deadline = applied + (IF Breaks("WaitForDefaultTtl") THEN ttl' ELSE Largest(Ttls))]
+  /\ epochs' = epochs + 1
+  /\ members' = TLCEval([i \in Instances |-> Empty])
+  /\ reading' = applied /\ waited' = 0
+  /\ ~stable /\ UNCHANGED <<now, gain, applied, procs, net, replacedSeq, upToDate, ghosts>>
 SetTtl ==
   /\ ttl' \in Ttls \ {ttl}
   /\ ttl' <= cap \/ Breaks("CapNeverRises")
@@ -480,7 +493,7 @@ Next ==
      /\ UNCHANGED <<cap, replacedSeq, upToDate>>
   \/ /\ \E m \in net : CheckIn(m) \/ Receive(m)
      /\ UNCHANGED cap
-  \/ SetCap
+  \/ SetCap \/ LoseVolumes
 
 Spec == Init /\ [][Next]_vars
 

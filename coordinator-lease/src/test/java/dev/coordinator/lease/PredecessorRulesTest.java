@@ -7,6 +7,8 @@ import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Recovery.RecoveryResult.Recovered;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A pool outwaits the lease that a lost cluster may have granted, and waits no longer than that. */
 final class PredecessorRulesTest {
@@ -43,8 +45,8 @@ final class PredecessorRulesTest {
     @Test
     void waitIsAsLongAsTheLongestTtlThatThePoolHasHad() {
         PoolScenario pool = newCluster(true);
-        pool.a.stating(20_000).checksIn();
-        pool.is("QUIET until 20000");
+        pool.a.checksIn();
+        pool.is("QUIET until " + 2 * MINUTE);
 
         pool.set(PoolScenario.timing(MINUTE, 5 * MINUTE));
         pool.a.checksIn();
@@ -54,13 +56,52 @@ final class PredecessorRulesTest {
         pool.is("QUIET until " + 5 * MINUTE);
     }
 
+    /** The lost primary has a lease of two minutes, and doesn't reach the new cluster. Version 10 grants beside it. */
+    @ParameterizedTest
+    @CsvSource({"V10, 10000", "V11, 120000"})
+    void shortStatedLeaseDoesNotShortenTheWaitSinceVersion11(RulesVersion rules, long untilMillis) {
+        PoolScenario pool = newCluster(rules);
+
+        pool.b.stating(10_000).checksIn();
+
+        pool.is("QUIET until " + untilMillis);
+    }
+
+    /** The pool adopts neither lease: the first instance still states its own, and one hour is above the cap. */
+    @ParameterizedTest
+    @CsvSource({"V10, 240000, 10000", "V10, 3600000, 10000", "V11, 240000, 240000", "V11, 3600000, 3600000"})
+    void eachStatedLeaseCountsSinceVersion11(RulesVersion rules, long statedMillis, long untilMillis) {
+        PoolScenario pool = newCluster(rules);
+        pool.b.stating(10_000).checksIn();
+
+        pool.a.stating(statedMillis).checksIn();
+        pool.b.checksIn();
+
+        pool.is("QUIET until " + untilMillis);
+    }
+
     @Test
-    void newClusterDoesNotWaitForALeaseAboveItsCap() {
+    void restoreWaitsNoLongerThanACapBelowTheDefaultTtl() {
+        LeaseStateMachine lost = new LeaseStateMachine(LeaseStateMachine.ClusterLimits.FIXED, RulesVersion.V11);
+        new InitialPolicy(30_000, false, false).commands().forEach(new PoolScenario(lost)::does);
+        Recovered recovered = (Recovered) new Recovery(WALL, 0, false, OPERATOR).recover(lost.snapshot());
+        PoolScenario pool = new PoolScenario(LeaseStateMachine.from(recovered.snapshot()));
+
+        pool.a.checksIn();
+
+        pool.is("QUIET until 30000");
+    }
+
+    @Test
+    void idleClusterHasADeadlineUntilItHasOutwaitedTheLongestLease() {
         PoolScenario pool = newCluster(true);
 
-        pool.a.stating(HOUR).checksIn();
+        pool.at(3 * HOUR - 1).tick();
+        assertThat(pool.machine.nextDue()).contains(new ClusterTime(3 * HOUR));
 
-        pool.is("QUIET until " + 2 * MINUTE);
+        pool.at(3 * HOUR).tick();
+        assertThat(pool.machine.nextDue()).isEmpty();
+        assertThat(newCluster(false).machine.nextDue()).isEmpty();
     }
 
     @Test
@@ -170,6 +211,12 @@ final class PredecessorRulesTest {
     private static PoolScenario newCluster(boolean isAutomatic) {
         PoolScenario pool = new PoolScenario();
         new InitialPolicy(TtlCap.INITIAL_MILLIS, isAutomatic, false).commands().forEach(pool::does);
+        return pool;
+    }
+
+    private static PoolScenario newCluster(RulesVersion rules) {
+        PoolScenario pool = new PoolScenario(new LeaseStateMachine(LeaseStateMachine.ClusterLimits.FIXED, rules));
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, true, false).commands().forEach(pool::does);
         return pool;
     }
 

@@ -72,6 +72,7 @@ final class BrokenModel {
                 ModelCheck.without("Tombstone", "operator", "S1"),
                 ModelCheck.without("Tombstone", "operator", "S5"),
                 ModelCheck.without("QuietAfterRestore", "operator", "S1"),
+                ModelCheck.without("WaitForDefaultTtl", "operator", "S1"),
                 ModelCheck.without("CapNeverRises", "operator", "S5"),
                 ModelCheck.without("NudgeIsNoGrant", "stable", "S3"),
                 ModelCheck.without("NudgeIsNoGrant", "stable", "S1"),
