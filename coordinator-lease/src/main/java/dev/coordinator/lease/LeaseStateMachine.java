@@ -166,7 +166,8 @@ public final class LeaseStateMachine {
 
     /** Time of the next deadline, or earlier; empty if there is no deadline. */
     public Optional<ClusterTime> nextDue() {
-        ClusterTime next = pools.nextDeadline();
+        ClusterTime next =
+                ClusterTime.earlier(pools.nextDeadline(), PredecessorRules.endOfAllWaits(pools.policy(), time));
         return next.equals(ClusterTime.NEVER) ? Optional.empty() : Optional.of(next);
     }
 

@@ -78,6 +78,9 @@ public enum RulesVersion {
      * instance with a {@linkplain DefaultIds default id}. No primary gives way to an instance
      * with a failing part. A development cluster can count its epochs from the clock.
      * A {@link Precondition} can require that no operator has acted.
+     *
+     * <p>A pool outwaits a lost cluster for at least the default TTL. The lease of a {@linkplain BareDuplicates bare client}
+     * belongs to its address.
      */
     V11(11);
 

@@ -232,7 +232,7 @@ public final class ApiErrors {
         return switch (reason) {
             case STALE_SEQUENCE -> failedPrecondition("a later request of this incarnation was already applied");
             case INCARNATION_REQUIRED ->
-                failedPrecondition("the instance checks in with an incarnation, so this request needs one too");
+                failedPrecondition("another client uses this instance id, so this request needs an incarnation");
             case WRONG_INCARNATION -> failedPrecondition("another incarnation uses this instance id");
             case WRONG_EPOCH -> failedPrecondition("the pool has another epoch by now, or none");
             case OPERATOR_HAS_ACTED -> failedPrecondition("an operator has acted on the pool in the meantime");
