@@ -125,11 +125,10 @@ class RealOutputTest(unittest.TestCase):
         pool = "orders/state"
         self.assertFalse(handover.look(self.coordctl, pool).is_known)
         check_in = (f"--connection={self.site.connection_file('orders')}", "--timeout=30s", "check-in", pool)
-        labels = ("--label=coordinator/started-epoch=0", "--label=coordinator/part-down=db")
-        self.coordctl.run(*check_in, "a", *labels).require("a")
+        self.coordctl.run(*check_in, "a", "--label=coordinator/started-epoch=0").require("a")
         self.coordctl.run(*check_in, "b").require("b")
         state = handover.look(self.coordctl, pool)
-        self.assertEqual((state.primary, state.has_started, state.part_down, state.next_in_line), ("a", False, "db", ["b"]))
+        self.assertEqual((state.primary, state.has_started, state.part_down, state.next_in_line), ("a", False, "", ["b"]))
         self.coordctl.as_admin("pause", pool)
         self.assertEqual((state.is_paused, handover.look(self.coordctl, pool).is_paused), (False, True))
         self.assertEqual(handover.successors(self.coordctl, pool), ["b"])

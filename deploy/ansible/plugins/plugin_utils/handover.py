@@ -27,12 +27,12 @@ class PoolState:
 
     def __init__(self, report: dict[str, Any]) -> None:
         primary = report.get("primary", {})
-        labels = primary.get("labels", {})
+        findings = {finding["check"]: finding["text"] for finding in report.get("findings", [])}
         self.is_known = bool(report)
         self.primary: str = primary.get("instanceId", "")
         self.epoch = int(primary.get("epoch", 0))
-        self.has_started = bool(self.primary) and int(labels.get("coordinator/started-epoch", self.epoch)) >= self.epoch
-        self.part_down: str = labels.get("coordinator/part-down", "")
+        self.has_started = bool(self.primary) and "group-starting" not in findings
+        self.part_down: str = findings.get("part-down", "").split(": ", 1)[-1]
         self.is_paused = bool(report.get("paused"))
         self.next_in_line: list[str] = report.get("nextInLine", [])
         self.has_failed_back = report.get("lastChange", {}).get("cause") == "CHANGE_CAUSE_FAILBACK"

@@ -6,13 +6,13 @@ import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.FakeNode;
-import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.ListInstancesRequest;
+import dev.coordinator.v1.WorkKind;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -154,12 +154,15 @@ class DrainTest {
         pools.add("shop", "a1", "b1");
         AtomicInteger readsAfterMove = new AtomicInteger();
         pools.beforeRead = pool -> {
-            pools.pool(pool).getPrimaryBuilder().putLabels(GroupLabels.STARTED_EPOCH, "0");
             if (!pools.operations.isEmpty() && readsAfterMove.incrementAndGet() == 5) {
                 pools.grant(pool, "a1");
             }
         };
-        pools.instance("shop", "b1").putLabels(GroupLabels.STARTED_EPOCH, "0");
+        pools.instance("shop", "b1")
+                .getWorkBuilder()
+                .setStartedEpoch(0)
+                .getHostBuilder()
+                .setKind(WorkKind.WORK_KIND_GROUP);
 
         assertThat(drain("").status()).isEqualTo(1);
 

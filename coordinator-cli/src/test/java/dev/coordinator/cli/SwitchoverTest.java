@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.command.FakeNode;
-import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
@@ -17,6 +16,7 @@ import dev.coordinator.v1.FailOverResponse;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.HostReport;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.Outlook;
@@ -28,6 +28,8 @@ import dev.coordinator.v1.SwitchOverResponse;
 import dev.coordinator.v1.Synced;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
+import dev.coordinator.v1.WorkKind;
+import dev.coordinator.v1.WorkReport;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
@@ -170,7 +172,9 @@ class SwitchoverTest {
                 question -> ListInstancesResponse.newBuilder()
                         .addInstances(Instance.newBuilder()
                                 .setInstanceId("app-2")
-                                .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                                .setWork(WorkReport.newBuilder()
+                                        .setStartedEpoch(0)
+                                        .setHost(HostReport.newBuilder().setKind(WorkKind.WORK_KIND_GROUP)))
                                 .addProblems(
                                         HostProblem.newBuilder().setKind(kind).setText("no disk")))
                         .build());

@@ -12,7 +12,6 @@ import dev.coordinator.v1.Pool;
 import io.grpc.StatusRuntimeException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,20 +27,10 @@ public record ServiceStartWait(String host, Time time, BooleanSupplier isCancell
 
     /** Follows what the host reports to the cluster about this epoch. */
     public StartVerdict await(ClusterClient cluster, String pool, long epoch) {
-        return await(cluster, pool, (work, current) -> work.sightingIn(current, epoch));
-    }
-
-    /** The same for an installed program. */
-    public StartVerdict awaitProgram(ClusterClient cluster, String pool, long epoch) {
-        return await(cluster, pool, (work, current) -> work.sightingOfProgramIn(current, epoch));
-    }
-
-    private StartVerdict await(
-            ClusterClient cluster, String pool, BiFunction<ReportedWork, Pool, GroupSighting> reading) {
         return await(() -> {
             Pool current = PoolQueries.fetch(cluster, pool);
             Instance instance = PoolQueries.findInstance(cluster, pool, host).orElse(Instance.getDefaultInstance());
-            return reading.apply(new ReportedWork(instance), current);
+            return new ReportedWork(instance).sightingIn(current, epoch);
         });
     }
 

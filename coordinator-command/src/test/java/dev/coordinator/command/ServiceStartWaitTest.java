@@ -3,7 +3,6 @@ package dev.coordinator.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.common.work.GroupSighting;
 import dev.coordinator.common.work.GroupSighting.SightedState;
 import dev.coordinator.common.work.ReportedWork;
@@ -15,7 +14,6 @@ import dev.coordinator.v1.Primary;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,17 +25,6 @@ final class ServiceStartWaitTest {
             Pool.newBuilder().setPrimary(Primary.newBuilder().setEpoch(7)).build();
 
     private final ManualTime time = new ManualTime().skippingSleeps();
-
-    @Test
-    void aLabelNamesThePartThatIsDownIfTheNodesReportNoProblems() {
-        Instance instance = Instance.newBuilder()
-                .putLabels(GroupLabels.STARTED_EPOCH, "0")
-                .putLabels(GroupLabels.PART_DOWN, "web is unhealthy")
-                .build();
-
-        assertThat(new ReportedWork(instance).sightingIn(POOL, 7))
-                .isEqualTo(new GroupSighting(SightedState.PART_DOWN, "web is unhealthy"));
-    }
 
     @Test
     void wordsAloneAreNoSlowStart() {
@@ -54,21 +41,9 @@ final class ServiceStartWaitTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"60", "-1"})
+    @ValueSource(strings = {"1", "60"})
     void aHostThatAllowsLessDoesNotShortenTheWait(String seconds) {
         assertThat(verdict(second -> allowing(seconds)).text()).endsWith("it is still starting after 11m");
-    }
-
-    @Test
-    void aProgramRunsWhenItHasPassedItsLivenessCheckInThisEpoch() {
-        assertThat(Stream.of("", "6", "7")
-                        .map(epoch -> Instance.newBuilder()
-                                .putLabels("coordinator/passed-epoch", epoch)
-                                .build())
-                        .map(instance -> new ReportedWork(instance)
-                                .sightingOfProgramIn(POOL, 7)
-                                .state()))
-                .containsExactly(SightedState.NOT_REPORTED, SightedState.STARTING, SightedState.RUNNING);
     }
 
     @Test
@@ -127,12 +102,9 @@ final class ServiceStartWaitTest {
     }
 
     private static GroupSighting allowing(String seconds) {
-        Instance instance = Instance.newBuilder()
-                .putLabels(GroupLabels.STARTED_EPOCH, "3")
-                .putLabels(GroupLabels.PART_DOWN, "db takes its time")
-                .putLabels("coordinator/still-starting", seconds)
-                .build();
-        return new ReportedWork(instance).sightingIn(POOL, 7);
+        Instance.Builder instance = instance("3", "db takes its time");
+        instance.getWorkBuilder().getHostBuilder().setStartLimitMs(1000 * Long.parseLong(seconds));
+        return new ReportedWork(instance.build()).sightingIn(POOL, 7);
     }
 
     private static GroupSighting unreachable() {
@@ -140,12 +112,19 @@ final class ServiceStartWaitTest {
     }
 
     private static GroupSighting reported(String startedEpoch, String... partsDown) {
-        Instance.Builder instance = Instance.newBuilder().putLabels(GroupLabels.STARTED_EPOCH, startedEpoch);
+        return new ReportedWork(instance(startedEpoch, partsDown).build()).sightingIn(POOL, 7);
+    }
+
+    private static Instance.Builder instance(String startedEpoch, String... partsDown) {
+        Instance.Builder instance = Instance.newBuilder();
+        if (!startedEpoch.isEmpty()) {
+            instance.getWorkBuilder().setStartedEpoch(Long.parseLong(startedEpoch));
+        }
         for (String part : partsDown) {
             instance.addProblemsBuilder()
                     .setKind(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN)
                     .setText(part);
         }
-        return new ReportedWork(instance.build()).sightingIn(POOL, 7);
+        return instance;
     }
 }

@@ -6,14 +6,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** Labels by which {@code coordctl} describes its host; see {@code docs/reference/pools.md}. */
+/** Labels that version 9 of the rules reads as facts about the work. Only the replay of old logs needs them. */
 public final class HostLabels {
 
     /** The latest epoch in which the host's group has run. Only the host of a group has it. */
     static final String STARTED_EPOCH = "coordinator/started-epoch";
-
-    /** Marks an instance that should run until it is uninstalled. Rules read {@link WorkFacts#installed}. */
-    public static final String INSTALLED = "coordinator/installed";
 
     private static final String PASSED_EPOCH = "coordinator/passed-epoch";
     private static final String FAILURE = "coordinator/failure";

@@ -23,7 +23,7 @@ public record MissingHosts(int count, InstanceId latest, long silentForMillis) {
 
     private static boolean isMissing(Instance instance) {
         return !instance.isLive()
-                && instance.attributes().labels().containsKey(HostLabels.INSTALLED)
+                && instance.attributes().work().installed()
                 && instance.cordon().isEmpty()
                 && !instance.isEvicted();
     }

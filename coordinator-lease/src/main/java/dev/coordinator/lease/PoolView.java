@@ -33,7 +33,7 @@ import java.util.TreeMap;
  * @param jobInstances all instances if the pool has scheduled jobs; otherwise none
  * @param preferredSite the site whose instances rank first
  * @param account see {@link PoolShare#account}
- * @param groupHosts live instances that have installed a group, at most {@link #MAX_GROUP_HOSTS}
+ * @param hosts live instances, for what their hosts report: the first {@link #MAX_HOSTS}, and the primary
  * @param failing present while its terms keep failing
  */
 public record PoolView(
@@ -68,7 +68,7 @@ public record PoolView(
         Optional<String> preferredSite,
         JobsView jobs,
         int account,
-        List<PoolJobs.LabelledInstance> groupHosts,
+        List<InstanceView> hosts,
         Optional<FailingView> failing,
         GiveWayView givingWay,
         Optional<FailbackWait> failbackWait,
@@ -77,8 +77,8 @@ public record PoolView(
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
 
-    /** Maximum number of hosts of a group in a view. */
-    public static final int MAX_GROUP_HOSTS = 32;
+    /** Number of hosts in a view. */
+    public static final int MAX_HOSTS = 32;
 
     static PoolView of(Pool pool, ClusterTime now, RulesVersion rules) {
         int displaceable = 0;
@@ -87,7 +87,7 @@ public record PoolView(
         int losses = 0;
         int maxInstanceLosses = 0;
         List<InstanceView> notable = new ArrayList<>();
-        List<PoolJobs.LabelledInstance> groupHosts = new ArrayList<>();
+        List<InstanceView> hosts = new ArrayList<>();
         for (Instance instance : pool.instances()) {
             displaceable += rules.isAtLeast(RulesVersion.V6) && pool.mayForget(instance) ? 1 : 0;
             live += instance.isLive() ? 1 : 0;
@@ -95,11 +95,8 @@ public record PoolView(
             int ofOne = instance.recentLosses(now);
             losses += ofOne;
             maxInstanceLosses = Math.max(maxInstanceLosses, ofOne);
-            SortedMap<String, String> labels = instance.attributes().labels();
-            if (instance.isLive()
-                    && groupHosts.size() < MAX_GROUP_HOSTS
-                    && labels.containsKey(HostLabels.STARTED_EPOCH)) {
-                groupHosts.add(new PoolJobs.LabelledInstance(instance.id(), true, labels));
+            if (instance.isLive() && (hosts.size() < MAX_HOSTS || pool.isHeldBy(instance))) {
+                hosts.add(InstanceView.of(instance, now));
             }
             boolean isLatePrimary = pool.isHeldBy(instance) && !instance.isFresh(now);
             if (isLatePrimary || (notable.size() < MAX_NOTABLE && InstanceView.isNotable(instance, ofOne))) {
@@ -139,7 +136,7 @@ public record PoolView(
                 pool.preferredSite(),
                 JobsView.of(pool, now),
                 pool.share().account(),
-                groupHosts,
+                hosts,
                 FailingView.of(pool, now),
                 GiveWayView.of(pool, now),
                 FailbackWait.of(pool, rules),
@@ -320,10 +317,10 @@ public record PoolView(
                     instance.isLive() ? instance.pool().reportOf(instance).problems() : List.of());
         }
 
-        /** A host with more than ten labels of its own may lack this one. A drain must not leave its group behind. */
+        /** A host with more than ten labels of its own may lack this one. A drain must not leave its work behind. */
         private static InstanceAttributes withHost(Instance instance) {
             InstanceAttributes reported = instance.attributes();
-            if (!reported.labels().containsKey(HostLabels.STARTED_EPOCH)) {
+            if (!reported.work().installed() && !reported.labels().containsKey(HostLabels.STARTED_EPOCH)) {
                 return reported;
             }
             SortedMap<String, String> labels = new TreeMap<>(reported.labels());

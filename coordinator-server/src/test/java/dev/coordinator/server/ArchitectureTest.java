@@ -94,7 +94,8 @@ final class ArchitectureTest {
             "call",
             "message",
             "text",
-            "jobstatus");
+            "jobstatus",
+            "work");
 
     /** Packages of {@code coordinator-host}. Each may import only those after it. */
     private static final List<String> HOST_ORDER = List.of(

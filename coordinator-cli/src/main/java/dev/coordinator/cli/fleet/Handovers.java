@@ -84,7 +84,10 @@ final class Handovers {
         Optional<Pool> starting = after.map(PoolMembers::pool)
                 .filter(now -> now.getPrimary().getEpoch()
                         != before.pool().getPrimary().getEpoch())
-                .filter(now -> ReportedWork.isGroup(now.getPrimary().getLabelsMap()));
+                .filter(now -> after.flatMap(
+                                members -> members.instance(now.getPrimary().getInstanceId()))
+                        .filter(primary -> new ReportedWork(primary).isGroup())
+                        .isPresent());
         if (starting.isEmpty()) {
             return after;
         }

@@ -11,7 +11,6 @@ import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.command.text.SanitizedText;
-import dev.coordinator.common.move.MovePlanner;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.v1.Change;
@@ -84,7 +83,10 @@ final class PrimaryMove {
     }
 
     private Optional<ReportedWork> workOf(String id) {
-        return new MovePlanner(before, instances).instance(id).map(ReportedWork::new);
+        return instances.stream()
+                .filter(each -> each.getInstanceId().equals(id))
+                .findFirst()
+                .map(ReportedWork::new);
     }
 
     /** What puts a move to this successor in question, as sentences. */
@@ -161,7 +163,7 @@ final class PrimaryMove {
                 return ExitStatus.FAILED;
             }
             cancellation.finish(); // The lease has moved, so the warning of a delay no longer applies.
-            return instances.stream().anyMatch(each -> ReportedWork.isGroup(each.getLabelsMap()))
+            return instances.stream().anyMatch(each -> new ReportedWork(each).isGroup())
                     ? awaitStart(progress, isInterrupted::get)
                     : ExitStatus.OK;
         } catch (ClusterUnavailableException unavailable) {

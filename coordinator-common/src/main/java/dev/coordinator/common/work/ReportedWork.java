@@ -1,82 +1,61 @@
 package dev.coordinator.common.work;
 
-import com.google.common.primitives.Longs;
 import dev.coordinator.common.work.GroupSighting.SightedState;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.HostReport;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.WorkKind;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Reader of what an instance reports about its work. Commands and findings share it, so that their verdicts agree. */
 public record ReportedWork(Instance instance) {
 
-    private static final long MAX_START_SECONDS = Duration.ofDays(365).toSeconds();
+    private static final long MAX_START_MILLIS = Duration.ofDays(365).toMillis();
 
-    /** Whether an instance with these labels reports the start of a group. */
-    public static boolean isGroup(Map<String, String> labels) {
-        return startedEpoch(labels).isPresent();
+    /** Names a group for people: "mosquitto.service", or "the group (192.0.2.10, nginx.service)". */
+    public static String subjectOf(List<String> members) {
+        return members.size() == 1 ? members.getFirst() : "the group (" + String.join(", ", members) + ")";
     }
 
-    /** Whether it has a group, and has not reported that all of it has started in this epoch. */
-    public static boolean isYetToStart(Map<String, String> labels, long epoch) {
-        return startedEpoch(labels).filter(started -> started < epoch).isPresent();
+    public HostReport host() {
+        return instance.getWork().getHost();
     }
 
-    private static Optional<Long> startedEpoch(Map<String, String> labels) {
-        return number(labels, GroupLabels.STARTED_EPOCH);
+    public boolean isGroup() {
+        return host().getKind() == WorkKind.WORK_KIND_GROUP;
     }
 
-    private static Optional<Long> number(Map<String, String> labels, String key) {
-        return Optional.ofNullable(Longs.tryParse(labels.getOrDefault(key, "")));
-    }
-
-    /** The state of its group in an epoch that was granted to it. Read the pool before the instance, which has the reason. */
+    /**
+     * The state of its work in an epoch that was granted to it. A program reports its start only if it has a liveness check.
+     * Read the pool before the instance, which has the reason.
+     */
     public GroupSighting sightingIn(Pool pool, long epoch) {
-        return sighting(pool, epoch, GroupLabels.STARTED_EPOCH);
-    }
-
-    /** The same for an installed program, which reports its start only if it has a liveness check. */
-    public GroupSighting sightingOfProgramIn(Pool pool, long epoch) {
-        return sighting(pool, epoch, GroupLabels.PASSED_EPOCH);
-    }
-
-    private GroupSighting sighting(Pool pool, long epoch, String epochLabel) {
         if (pool.getPrimary().getEpoch() != epoch) {
             return new GroupSighting(SightedState.LEASE_LOST, doubt().orElse(instance.getUnelectableReason()));
         }
-        Optional<Long> started = number(instance.getLabelsMap(), epochLabel);
-        if (started.isEmpty()) {
+        if (!instance.getWork().hasStartedEpoch()) {
             return new GroupSighting(SightedState.NOT_REPORTED, "");
         }
-        List<String> parts = partsDown();
-        if (parts.isEmpty() && started.get() >= epoch) {
+        List<String> parts = texts(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
+        if (parts.isEmpty() && instance.getWork().getStartedEpoch() >= epoch) {
             return new GroupSighting(SightedState.RUNNING, "");
         }
-        Optional<Duration> slowStart = number(instance.getLabelsMap(), GroupLabels.STILL_STARTING)
-                .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, MAX_START_SECONDS)));
+        Duration limit = Duration.ofMillis(Math.clamp(host().getStartLimitMs(), 0, MAX_START_MILLIS));
         return new GroupSighting(
-                parts.isEmpty() || slowStart.isPresent() ? SightedState.STARTING : SightedState.PART_DOWN,
+                parts.isEmpty() || limit.isPositive() ? SightedState.STARTING : SightedState.PART_DOWN,
                 String.join("; ", parts),
-                slowStart.orElse(Duration.ZERO));
-    }
-
-    private List<String> partsDown() {
-        List<String> parts = texts(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
-        String label = instance.getLabelsOrDefault(GroupLabels.PART_DOWN, "");
-        return parts.isEmpty() && !label.isEmpty() ? List.of(label) : parts;
+                limit);
     }
 
     /** What it has had to kill at the end of this epoch, as a clause that names the instance. */
     public Optional<String> killIn(long epoch) {
-        String prefix = epoch + " ";
-        String label = instance.getLabelsOrDefault(GroupLabels.KILLED, "");
-        return label.startsWith(prefix)
-                ? Optional.of(
-                        "work was killed on " + instance.getInstanceId() + ": " + label.substring(prefix.length()))
+        return host().hasKilled() && host().getKilled().getEpoch() == epoch
+                ? Optional.of("work was killed on " + instance.getInstanceId() + ": "
+                        + host().getKilled().getText())
                 : Optional.empty();
     }
 
@@ -93,8 +72,12 @@ public record ReportedWork(Instance instance) {
                 .or(() -> first(HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED));
     }
 
-    /** The {@link #doubt} as a clause that names the instance. */
+    /** The strongest reason against a move to it, as a clause that names the instance. */
     public Optional<String> warning() {
+        String gap = host().getOutsideGate();
+        if (!gap.isEmpty() && refusal().isEmpty()) {
+            return Optional.of(instance.getInstanceId() + " can run work without the lease: " + gap);
+        }
         return doubt().map(reason -> instance.getInstanceId() + " " + verdictOn(reason) + ": " + reason);
     }
 
@@ -102,16 +85,9 @@ public record ReportedWork(Instance instance) {
         if (refusal().isPresent()) {
             return "would refuse the start";
         }
-        if (texts(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED).contains(doubt)) {
-            return "has failed when it was last primary, and only its next start can show a repair";
-        }
-        return isGapInGate(instance.getLabelsMap(), doubt) ? "can run work without the lease" : "may fail to start";
-    }
-
-    /** Whether a doubt only repeats the label {@link GroupLabels#OUTSIDE_GATE}, which may be shortened. */
-    public static boolean isGapInGate(Map<String, String> labels, String doubt) {
-        String gap = labels.getOrDefault(GroupLabels.OUTSIDE_GATE, "");
-        return !gap.isEmpty() && (doubt.startsWith(gap) || gap.startsWith(doubt));
+        return texts(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED).contains(doubt)
+                ? "has failed when it was last primary, and only its next start can show a repair"
+                : "may fail to start";
     }
 
     private Optional<String> first(HostProblemKind kind) {

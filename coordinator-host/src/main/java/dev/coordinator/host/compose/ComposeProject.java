@@ -304,7 +304,7 @@ public final class ComposeProject implements GroupMember {
         if (!isChecked) {
             return Optional.of(ContainerEngine.STOPPED);
         }
-        return doubtAfterInstallation().or(inspected.orElseThrow()::fault).or(this::gapInGate);
+        return doubtAfterInstallation().or(inspected.orElseThrow()::fault);
     }
 
     @Override

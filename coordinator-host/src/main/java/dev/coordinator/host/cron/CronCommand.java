@@ -22,7 +22,7 @@ import dev.coordinator.host.run.JobHost;
 import dev.coordinator.host.run.RunLog;
 import dev.coordinator.host.run.RunSettings;
 import dev.coordinator.host.run.UnitCommand;
-import dev.coordinator.host.run.UnitLabels;
+import dev.coordinator.host.run.UnitReport;
 import dev.coordinator.host.run.WaitForJobsOption;
 import dev.coordinator.host.service.SystemCommands;
 import dev.coordinator.host.state.StateOptions;
@@ -233,8 +233,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     /** The unit names the crontab last. The parser may have taken the value of a mistyped option for it. */
     @Override
     public Member failedMember(List<String> commandLine) {
-        return UnitLabels.addTo(
-                memberOptions.memberIgnoringErrors(hostPool(Path.of(commandLine.getLast())), instanceId()), context);
+        return memberOptions.memberIgnoringErrors(hostPool(Path.of(commandLine.getLast())), instanceId());
     }
 
     @Override
@@ -311,8 +310,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                         context::environmentVariable, new SystemCommands(context.time()))
                 .limitWaitAtStop(waitForJobs.patience(), stopTime.orElse(StopTimeBudget.DEFAULT));
         CronDaemon.DaemonOptions options = new CronDaemon.DaemonOptions(dialect, toolNames, stopTime, patience);
-        // Only in the pool of the hosts, so that a missing host is one finding, and the pool of a removed job ends.
-        Member host = FailedUnit.isShippedUnit(context) ? UnitLabels.addTo(specs.host(), context) : specs.host();
+        Member host = FailedUnit.isShippedUnit(context) ? UnitReport.withHostLabel(specs.host()) : specs.host();
         return new CronDaemon(context, log, crontabs, host, options).run(stateRoot);
     }
 

@@ -34,8 +34,7 @@ sealed interface GroupEffect {
     /**
      * Replaces what this host reports to the cluster. Commands, {@code doctor} and the console judge the group by this.
      *
-     * @param startedEpoch the latest in which the group has run; 0: none yet
-     * @param workingEpoch the same, but a group that runs without one of its parts counts too
+     * @param startedEpoch the latest in which the group has run, also without one of its parts; 0: none yet
      * @param slowStart how long the start may take in all, while it is only slow
      * @param veto makes the host unelectable
      * @param partsDown what doesn't work although this host is primary
@@ -47,7 +46,6 @@ sealed interface GroupEffect {
      */
     record PublishReport(
             long startedEpoch,
-            long workingEpoch,
             Optional<Duration> slowStart,
             Optional<String> veto,
             List<String> partsDown,

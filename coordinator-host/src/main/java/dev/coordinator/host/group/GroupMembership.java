@@ -1,6 +1,5 @@
 package dev.coordinator.host.group;
 
-import com.google.common.base.Ascii;
 import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.MemberRole;
@@ -10,42 +9,35 @@ import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.command.text.SanitizedText;
-import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.host.group.GroupEffect.PublishReport;
 import dev.coordinator.host.group.GroupFacts.LeaseOwner;
 import dev.coordinator.host.group.GroupFacts.PoolFacts;
-import dev.coordinator.host.guard.OwnLabels;
 import dev.coordinator.host.service.FloatingAddress;
+import dev.coordinator.host.service.GroupMember;
 import dev.coordinator.host.service.ManagedService;
 import dev.coordinator.host.startcheck.StartReadiness;
-import dev.coordinator.v1.FailingPart;
+import dev.coordinator.v1.HostImage;
 import dev.coordinator.v1.HostProblemKind;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The membership of a group's host: the facts of its pool, and the form in which its report travels. For one thread at a time. */
 final class GroupMembership {
 
-    /** The contents of the images matter least, so they leave room for the labels that report a fault. */
-    private static final int MAX_LABELS_BEFORE_CONTENTS = 12;
-
     private final Membership membership;
     private final JobChannel channel;
     private final ElectionVeto veto;
     private final StartReadiness readiness;
-    private final OwnLabels labels;
+    private final WorkReporter reporter;
 
-    GroupMembership(Membership membership, StartReadiness readiness, Consumer<String> alerts) {
+    GroupMembership(Membership membership, StartReadiness readiness) {
         this.membership = membership;
         this.channel = JobChannel.of(membership);
         this.veto = ElectionVeto.of(membership);
         this.readiness = readiness;
-        this.labels = new OwnLabels(membership, alerts);
+        this.reporter = WorkReporter.of(membership);
     }
 
     PoolFacts facts() {
@@ -71,28 +63,31 @@ final class GroupMembership {
         return primary.isEmpty() ? LeaseOwner.NO_HOST : LeaseOwner.ANOTHER_HOST;
     }
 
-    /** The label of the start comes last, so that no reader sees a start without its problems. */
+    /** The start is reported after the parts that are down, and withdrawn before them. So no reader takes a broken group for a running one. */
     void publish(PublishReport report) {
         veto.setVeto(report.veto());
+        if (report.partsDown().isEmpty()) {
+            publishStart(report);
+        }
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN, report.partsDown().stream());
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED, report.refusal().stream());
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED, report.failedTerm().stream());
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY, report.strayWork().stream());
         readiness.setDoubtsOfGroup(
                 report.doubts().stream().map(SanitizedText::of).toList());
-        List<FailingPart> failing = report.failingParts().stream()
-                .map(part -> FailingPart.newBuilder()
-                        .setMember(part.name())
-                        .setReason(part.reason())
-                        .build())
-                .toList();
-        WorkReporter.of(membership)
-                .update(work -> work.setStartedEpoch(report.workingEpoch())
-                        .clearFailingParts()
-                        .addAllFailingParts(failing));
-        labels.setStillStarting(report.slowStart());
-        labels.setText(GroupLabels.PART_DOWN, String.join("; ", report.partsDown()));
-        labels.set(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
+        publishStart(report);
+    }
+
+    private void publishStart(PublishReport report) {
+        reporter.update(work -> {
+            work.setStartedEpoch(report.startedEpoch()).clearFailingParts();
+            report.failingParts()
+                    .forEach(part ->
+                            work.addFailingPartsBuilder().setMember(part.name()).setReason(part.reason()));
+            work.getHostBuilder()
+                    .setStartLimitMs(report.slowStart().orElse(Duration.ZERO).toMillis());
+            return work;
+        });
     }
 
     private void setProblems(HostProblemKind kind, Stream<String> texts) {
@@ -100,45 +95,35 @@ final class GroupMembership {
     }
 
     void reportUndeclared(List<String> risks) {
-        if (risks.isEmpty()) {
-            labels.remove(GroupLabels.UNDECLARED);
-        } else {
-            labels.setText(GroupLabels.UNDECLARED, String.join(" ", risks));
-        }
+        reporter.updateHost(host -> host.clearUndeclared().addAllUndeclared(risks));
     }
 
-    /** Reports what the hosts of a pool should have in common. */
+    /** Reports what the hosts of a pool should have in common, and a gap in the gate. */
     void describe(ManagedService group) {
-        labels.set(GroupLabels.MEMBERS, group.subject());
-        labels.set(
-                GroupLabels.ADDRESSES,
-                group.members(FloatingAddress.class).stream()
-                        .map(FloatingAddress::subject)
-                        .collect(Collectors.joining(" ")));
-        labels.set(
-                GroupLabels.IMAGES,
-                imagesLabel(group.members().stream().flatMap(member -> member.images().entrySet().stream())));
+        List<String> addresses = group.members(FloatingAddress.class).stream()
+                .map(FloatingAddress::subject)
+                .toList();
+        List<HostImage> images =
+                group.members().stream().flatMap(GroupMembership::imagesOf).toList();
         String gap = group.members().stream()
                 .flatMap(member -> member.gapInGate().stream())
                 .findFirst()
                 .orElse("");
-        // Without an ellipsis, because readers find the same text at the beginning of a doubt.
-        labels.set(GroupLabels.OUTSIDE_GATE, Ascii.truncate(SanitizedText.of(gap), OwnLabels.MAX_LENGTH, ""));
-        Map<String, String> present = membership.member().labels();
-        if (present.size() <= MAX_LABELS_BEFORE_CONTENTS || present.containsKey(GroupLabels.IMAGE_CONTENTS)) {
-            labels.set(
-                    GroupLabels.IMAGE_CONTENTS,
-                    imagesLabel(
-                            group.members().stream().flatMap(member -> member.imageContents().entrySet().stream())));
-        }
+        reporter.updateHost(host -> host.clearMembers()
+                .addAllMembers(group.subjects())
+                .clearFloatingIps()
+                .addAllFloatingIps(addresses)
+                .clearImages()
+                .addAllImages(images)
+                .setOutsideGate(gap));
     }
 
-    /** Takes as many as a label can hold. A label that is refused would keep its outdated value. */
-    static String imagesLabel(Stream<Map.Entry<String, String>> images) {
-        return images.map(image -> image.getKey() + "=" + image.getValue())
-                .sorted()
-                .reduce((label, next) ->
-                        label.length() + 1 + next.length() > OwnLabels.MAX_LENGTH ? label : label + " " + next)
-                .orElse("");
+    private static Stream<HostImage> imagesOf(GroupMember member) {
+        return member.images().entrySet().stream()
+                .map(image -> HostImage.newBuilder()
+                        .setName(image.getKey())
+                        .setId(image.getValue())
+                        .setContent(member.imageContents().getOrDefault(image.getKey(), ""))
+                        .build());
     }
 }

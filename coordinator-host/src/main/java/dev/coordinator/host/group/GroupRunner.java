@@ -153,7 +153,7 @@ public final class GroupRunner implements SupervisedWork {
     @Override
     public synchronized Registration reportTo(Membership membership) {
         threads.prestartAllCoreThreads();
-        joined = Optional.of(new GroupMembership(membership, checks.readiness(), alerts));
+        joined = Optional.of(new GroupMembership(membership, checks.readiness()));
         step(new LookDue());
         joined.get().describe(group);
         checks.preference().ifPresent(check -> check.start(this::wake));

@@ -86,7 +86,7 @@ final class GroupStateMachine {
     private boolean wasCutOff;
     private long startedEpoch;
     private Optional<String> failedTerm = Optional.empty();
-    private Optional<TimedText> failedStart = Optional.empty();
+    private Optional<String> failedStart = Optional.empty();
 
     private Optional<Duration> populatedSince = Optional.empty();
     private Duration clearedAt = BACKSTOP_PAUSE.negated();
@@ -205,17 +205,17 @@ final class GroupStateMachine {
     private void watchGroup(Duration now, GroupFacts facts) {
         Optional<String> failure = start.advance(now, facts);
         if (failure.isPresent()) {
-            failTerm(now, facts, failure.get());
+            failTerm(facts, failure.get());
         } else if (phase == GroupPhase.STARTING && start.isComplete()) {
             becomeRunning();
         }
     }
 
-    private void failTerm(Duration now, GroupFacts facts, String reason) {
+    private void failTerm(GroupFacts facts, String reason) {
         // What the end of the lease has cut off says nothing about this host.
         wasCutOff = !facts.isGateOpen();
         if (phase == GroupPhase.STARTING && !wasCutOff) {
-            failedStart = Optional.of(new TimedText("at its last start, " + reason, now));
+            failedStart = Optional.of("at its last start, " + reason);
         }
         effects.add(new FailTerm(reason));
         becomeStopping();
@@ -223,7 +223,7 @@ final class GroupStateMachine {
 
     private void endTerm(Optional<String> failure) {
         if (failure.isPresent() && !wasCutOff) {
-            failedTerm = failedStart.map(TimedText::text).or(() -> failure);
+            failedTerm = failedStart.or(() -> failure);
         }
         wasCutOff = false;
         routineEnd = Duration.ZERO; // What the group has hidden, such as an address of another program, shows now.
@@ -309,10 +309,6 @@ final class GroupStateMachine {
 
     // The report.
 
-    /**
-     * The doubts tell the cluster that this host is no reliable standby. A refusal tells that too, but a failed term doesn't. So a
-     * recent failed start is also a doubt.
-     */
     private PublishReport report(Duration now, GroupFacts facts) {
         List<String> doubts = new ArrayList<>(hasWork() ? List.of() : givingWay.lasting());
         obstacle.filter(found -> !found.isCertain()).ifPresent(found -> doubts.add(found.text()));
@@ -320,13 +316,11 @@ final class GroupStateMachine {
         if (inspectionHangs) {
             doubts.add("the check of " + group.subject() + " hangs; a disk or a server may not respond");
         }
-        recent(failedStart, now).ifPresent(doubts::add);
         boolean isOnlySlow = phase == GroupPhase.STARTING && givingWay.lasting().isEmpty() && start.isOnlySlow(now);
         List<String> partsDown = partsDown(now);
         // A side container may never become healthy, and its term must still become a good one.
         boolean runsWithoutPart = !partsDown.isEmpty() && !isOnlySlow;
         return new PublishReport(
-                startedEpoch,
                 runsWithoutPart ? guardedEpoch.orElseThrow() : startedEpoch,
                 isOnlySlow ? Optional.of(start.allowedTime(facts.startLimits())) : Optional.empty(),
                 givingWay.veto(),
@@ -335,7 +329,9 @@ final class GroupStateMachine {
                 obstacle.filter(StartObstacle::isCertain).map(StartObstacle::text),
                 doubts,
                 failedTerm,
-                recent(strayWork, now));
+                strayWork
+                        .filter(last -> !Elapsed.atLeast(REPORT_DURATION, last.at(), now))
+                        .map(TimedText::text));
     }
 
     private boolean hasWork() {
@@ -349,11 +345,6 @@ final class GroupStateMachine {
         List<String> parts = new ArrayList<>(givingWay.lasting());
         parts.addAll(start.partsDown(now));
         return List.copyOf(parts);
-    }
-
-    private static Optional<String> recent(Optional<TimedText> event, Duration now) {
-        return event.filter(last -> !Elapsed.atLeast(REPORT_DURATION, last.at(), now))
-                .map(TimedText::text);
     }
 
     private void publish(PublishReport report) {

@@ -22,6 +22,9 @@ public interface SupervisedWork {
      */
     Registration run(Epoch epoch, Consumer<String> onFailure);
 
+    /** Notes that the program has exited, and is started again in the same term. */
+    default void noteRestart(int status) {}
+
     /** Notes that the guard may have reported something. Any thread may call it. */
     default void wake() {}
 

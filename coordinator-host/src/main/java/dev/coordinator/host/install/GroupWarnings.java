@@ -1,12 +1,11 @@
 package dev.coordinator.host.install;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.Risk;
 import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.command.text.SanitizedText;
-import dev.coordinator.common.work.GroupLabels;
+import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.host.compose.ComposeProject;
 import dev.coordinator.host.compose.ProjectMounts;
 import dev.coordinator.host.group.ServiceOptions;
@@ -21,12 +20,12 @@ import dev.coordinator.host.service.MemberPlan;
 import dev.coordinator.host.service.ServicePlan;
 import dev.coordinator.host.service.TiedUnits;
 import dev.coordinator.host.service.TiedUnits.TiedUnit;
+import dev.coordinator.v1.HostReport;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -58,11 +57,11 @@ final class GroupWarnings {
     /** The connection file and the id, if that isn't the host name, are for the command that it suggests. */
     List<String> collect(Path file, Optional<String> ownId, LeaseSettings lease, List<ManagedService> replaced)
             throws IOException, InterruptedException {
-        Map<String, String> primaryLabels = labelsOfPrimary();
-        String onPrimary = primaryLabels.getOrDefault(GroupLabels.MEMBERS, group.subject());
-        if (!onPrimary.equals(group.subject())
+        List<String> onPrimary = reportOfPrimary().getMembersList();
+        if (!onPrimary.isEmpty()
+                && !onPrimary.equals(group.subjects())
                 && replaced.stream().noneMatch(earlier -> earlier.gate().isOpen())) {
-            warnings.add("The primary has installed " + SanitizedText.of(onPrimary)
+            warnings.add("The primary has installed " + SanitizedText.of(ReportedWork.subjectOf(onPrimary))
                     + ". Give all hosts the same members. Until then, doctor reports a problem.");
         }
         addTies(file, ownId);
@@ -115,13 +114,11 @@ final class GroupWarnings {
         gated.addAll(plan.unitsToStop());
         gated.addAll(plan.sockets());
         new InstalledGroups(cluster.root(), commands).all().forEach(each -> gated.addAll(each.subjects()));
-        return OmittedMembers.risks(labelsOfPrimary().getOrDefault(GroupLabels.MEMBERS, ""), gated, commands);
+        return OmittedMembers.risks(reportOfPrimary().getMembersList(), gated, commands);
     }
 
     private boolean isOfPrimary(FloatingAddress address) {
-        return Splitter.on(' ')
-                .splitToList(labelsOfPrimary().getOrDefault(GroupLabels.ADDRESSES, ""))
-                .contains(address.subject());
+        return reportOfPrimary().getFloatingIpsList().contains(address.subject());
     }
 
     /** A short limit, such as the 5 s of nginx, marks a service that may be killed, not one that needs time. */
@@ -176,13 +173,16 @@ final class GroupWarnings {
                         + " at boot. If standbys need it, as for --health-command, run: " + command);
     }
 
-    private Map<String, String> labelsOfPrimary() {
+    private HostReport reportOfPrimary() {
         try {
-            return cluster.withCluster(client -> PoolQueries.fetch(client, group.pool()))
-                    .getPrimary()
-                    .getLabelsMap();
+            return cluster.withCluster(client -> PoolQueries.findInstance(
+                            client,
+                            group.pool(),
+                            PoolQueries.fetch(client, group.pool()).getPrimary().getInstanceId()))
+                    .map(primary -> primary.getWork().getHost())
+                    .orElse(HostReport.getDefaultInstance());
         } catch (StatusRuntimeException noSuchPool) {
-            return Map.of();
+            return HostReport.getDefaultInstance();
         }
     }
 

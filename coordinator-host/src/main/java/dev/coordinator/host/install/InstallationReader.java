@@ -18,7 +18,7 @@ import dev.coordinator.host.install.HostUnit.UnitKind;
 import dev.coordinator.host.install.Installation.InspectedService;
 import dev.coordinator.host.install.Installation.PoolMember;
 import dev.coordinator.host.run.RunCommand;
-import dev.coordinator.host.run.UnitLabels;
+import dev.coordinator.host.run.UnitReport;
 import dev.coordinator.host.service.FloatingAddress;
 import dev.coordinator.host.service.HostCommands;
 import dev.coordinator.host.service.ManagedService;
@@ -400,7 +400,7 @@ final class InstallationReader {
             ownId(arguments).ifPresent(id -> settings.set(UnitSettings.INSTANCE, id));
         }
         if (unit.kind() == UnitKind.PROGRAM) {
-            settings.set(UnitLabels.INSTALLED_VARIABLE, "1");
+            settings.set(UnitReport.INSTALLED_VARIABLE, "1");
         }
         Stream.of("COORDINATOR_SITE", "JAVA_HOME")
                 .filter(name -> !request.variables().apply(name).isEmpty())

@@ -7,7 +7,6 @@ import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.command.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.command.connection.PoolQueries;
-import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.host.install.HostUnit.UnitKind;
 import dev.coordinator.host.install.Installation.PoolMember;
 import dev.coordinator.host.service.HostCommands;
@@ -83,12 +82,12 @@ final class InstalledInstances {
     private boolean report(PoolMember member, String connection) {
         try (ClusterClient cluster = context.withConnection(connection).clusterClient()) {
             Optional<Instance> marked = PoolQueries.findInstance(cluster, member.pool(), member.id())
-                    .filter(instance -> instance.containsLabels(GroupLabels.INSTALLED));
+                    .filter(instance -> instance.getWork().getHost().getInstalled());
             if (marked.filter(Instance::getLive).isPresent()) {
                 return false; // Another host may use the id, and must not be replaced.
             }
             if (marked.isPresent()) {
-                removeLabel(cluster, member);
+                removeMark(cluster, member);
             }
             return true;
         } catch (StatusRuntimeException e) {
@@ -98,8 +97,8 @@ final class InstalledInstances {
         }
     }
 
-    /** Checks in without labels, as a process that can't become primary, and leaves. */
-    private static void removeLabel(ClusterClient cluster, PoolMember member) {
+    /** Checks in without a report, as a process that can't become primary, and leaves. */
+    private static void removeMark(ClusterClient cluster, PoolMember member) {
         CheckInRequest.Builder checkIn = CheckInRequest.newBuilder()
                 .setPool(member.pool())
                 .setInstanceId(member.id())

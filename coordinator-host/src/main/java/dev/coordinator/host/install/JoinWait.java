@@ -81,9 +81,7 @@ final class JoinWait {
                 ServiceStartWait wait =
                         new ServiceStartWait(term.primary(), context.time(), () -> false, context::printNotice);
                 if (installed.service().isEmpty()) {
-                    return isPrimary
-                            ? ofProgram(joined, wait.awaitProgram(cluster, member.pool(), term.epoch()))
-                            : joined;
+                    return isPrimary ? ofProgram(joined, wait.await(cluster, member.pool(), term.epoch())) : joined;
                 }
                 StartVerdict verdict = wait.await(cluster, member.pool(), term.epoch());
                 if (verdict.state() != SightedState.LEASE_LOST || isPrimary || primaries == MAX_PRIMARIES) {

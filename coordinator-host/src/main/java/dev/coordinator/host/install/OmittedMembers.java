@@ -1,6 +1,5 @@
 package dev.coordinator.host.install;
 
-import com.google.common.base.Splitter;
 import dev.coordinator.command.Risk;
 import dev.coordinator.host.service.ContainerEngine;
 import dev.coordinator.host.service.HostCommands;
@@ -24,12 +23,13 @@ final class OmittedMembers {
     private OmittedMembers() {}
 
     /**
-     * @param onPrimary the subject of its group
+     * @param onPrimary the members of its group
      * @param gated the members and units that have a gate on this host, or will get one
      */
-    static List<Risk> risks(String onPrimary, Collection<String> gated, HostCommands commands) throws IOException {
+    static List<Risk> risks(List<String> onPrimary, Collection<String> gated, HostCommands commands)
+            throws IOException {
         List<Risk> risks = new ArrayList<>();
-        for (String subject : Splitter.on(", ").split(onPrimary.replaceFirst("^the group \\((.*)\\)$", "$1"))) {
+        for (String subject : onPrimary) {
             Matcher member = MEMBER.matcher(subject);
             if (member.matches() && !gated.contains(subject) && runsHere(member, commands)) {
                 risks.add(new Risk(

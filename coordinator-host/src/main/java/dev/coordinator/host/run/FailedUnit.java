@@ -7,9 +7,12 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.Secrets;
+import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.host.linux.InheritedProcessState;
@@ -18,6 +21,8 @@ import dev.coordinator.host.linux.Signals;
 import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.WorkKind;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +61,7 @@ public final class FailedUnit {
         Signals.handle(Optional.empty(), _ -> signalled.countDown(), context.time());
         context.printNotice("coordctl: This unit does no work. It tries again in " + STAY.toSeconds() + " s.");
         try {
-            stayInPool(command.failedMember(commandLine), reason);
+            stayInPool(UnitReport.withHostLabel(command.failedMember(commandLine)), reason);
         } catch (RunRejectedException | UsageException cannotJoin) {
             awaitRepair(() -> {});
         }
@@ -70,7 +75,12 @@ public final class FailedUnit {
                         .closeTimeout(RunExecution.LEAVE_TIMEOUT)
                         .connect()) {
             // This incarnation reports no earlier one as dead, because the work of that may still run.
-            Membership membership = coordinator.join(member, Incarnation.random(), new IdleListener());
+            Membership membership = WorkReporter.join(
+                    coordinator,
+                    member,
+                    Incarnation.random(),
+                    new IdleListener(),
+                    UnitReport.of(WorkKind.WORK_KIND_UNSPECIFIED, context).build());
             String text = CharMatcher.is('.').trimTrailingFrom(Secrets.hide(SanitizedText.of(reason)));
             JobChannel.of(membership).setProblems(HostProblemKind.HOST_PROBLEM_KIND_START_FAILED, List.of(text));
             ElectionVeto.of(membership).setVeto(Optional.of(REASON_PREFIX + text));
@@ -82,10 +92,20 @@ public final class FailedUnit {
     private void stopStrayWork(Membership membership) {
         boolean hasOtherPrimary = membership.status().failure().isEmpty()
                 && OtherPrimary.of(membership)
-                        .filter(primary -> ReportedWork.isGroup(primary.labels()))
+                        .filter(primary -> runsGroup(membership.member().pool(), primary.instanceId()))
                         .isPresent();
         if (hasOtherPrimary) {
             command.stopStrayWork().forEach(text -> context.printDiagnostic("coordctl: " + text));
+        }
+    }
+
+    private boolean runsGroup(String pool, String id) {
+        try {
+            return context.withCluster(cluster -> PoolQueries.findInstance(cluster, pool, id))
+                    .filter(instance -> new ReportedWork(instance).isGroup())
+                    .isPresent();
+        } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
+            return false;
         }
     }
 

@@ -5,6 +5,7 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Incarnation;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.host.guard.ProgramGuard;
@@ -18,6 +19,7 @@ import dev.coordinator.host.startcheck.StartNeed;
 import dev.coordinator.host.startcheck.StartReadiness;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.host.state.StateRoots;
+import dev.coordinator.v1.WorkKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +55,12 @@ public final class JobHost implements AutoCloseable {
         this.coordinator = context.membershipClientBuilder()
                 .closeTimeout(RunExecution.LEAVE_TIMEOUT)
                 .connect();
-        this.membership = coordinator.join(member, incarnation, new IdleListener());
+        this.membership = WorkReporter.join(
+                coordinator,
+                member,
+                incarnation,
+                new IdleListener(),
+                UnitReport.of(WorkKind.WORK_KIND_CRONTAB, context).build());
     }
 
     /**

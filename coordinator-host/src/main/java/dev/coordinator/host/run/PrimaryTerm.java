@@ -16,7 +16,6 @@ import dev.coordinator.host.guard.ProcessSpec;
 import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.host.guard.SurvivorReport;
 import dev.coordinator.host.guard.UptimeClock;
-import dev.coordinator.host.linux.Signals;
 import dev.coordinator.host.liveness.ProgramFailure;
 import dev.coordinator.host.run.RunExecution.RunConfig;
 import dev.coordinator.time.Time;
@@ -242,7 +241,9 @@ final class PrimaryTerm {
                     + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
                             .orElse("."));
             if (delay.isEmpty()) {
-                if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
+                if (ProgramWork.isCrash(status)
+                        && stopReason.isEmpty()
+                        && startFailure().isEmpty()) {
                     WorkReporter.of(membership)
                             .failedIn(
                                     epoch,
@@ -255,16 +256,12 @@ final class PrimaryTerm {
                         .map(unit -> unit.noteExit(status, ranFor))
                         .orElse(status));
             }
+            runConfig.work().noteRestart(status);
             if (mustStopWithin(delay.get())) {
                 return OptionalInt.empty();
             }
             cause = "RESTARTED";
         }
-    }
-
-    /** TERM and INT are requests to stop. systemd may send them to all processes, and the program may end first. */
-    private static boolean isFailure(int status) {
-        return status != 0 && status != Signals.status("TERM") && status != Signals.status("INT");
     }
 
     /** Ends the term if this host has a doubt and a standby has none. Call it after a run has failed. */

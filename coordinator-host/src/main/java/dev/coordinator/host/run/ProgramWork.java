@@ -6,44 +6,58 @@ import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.command.text.SanitizedText;
-import dev.coordinator.common.work.GroupLabels;
-import dev.coordinator.host.guard.OwnLabels;
 import dev.coordinator.host.guard.SupervisedWork;
+import dev.coordinator.host.linux.Signals;
 import dev.coordinator.host.liveness.HangDetector;
 import dev.coordinator.v1.HostProblemKind;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * The work of a program, which its guard starts. This watches it for hangs, and keeps a failback away after a failed term. If
- * the program has a liveness check, only a pass shows that the failure is over.
+ * The work of a program, which its guard starts. This watches it for hangs, reports a crash loop, and keeps a failback away
+ * after a failed term. If the program has a liveness check, it counts as running only after a pass.
  */
 final class ProgramWork implements SupervisedWork {
 
+    /** One or two crashes may be harmless, as while a database starts. */
+    private static final int CRASHES_OF_A_LOOP = 3;
+
     private final HangDetector detector;
     private final Optional<UnitRestarts> unit;
-    private final Consumer<String> alerts;
+    private final BiFunction<Duration, Runnable, Future<?>> timer;
 
     private JobChannel channel = new JobChannel(_ -> {});
-
     private WorkReporter reporter = _ -> {};
-
-    /** Present for a program with a liveness check: neither {@code install} nor the cluster counts it as running before a pass. */
-    private Optional<OwnLabels> labels = Optional.empty();
 
     /** The epoch whose liveness check is yet to pass. */
     private Optional<Epoch> awaited = Optional.empty();
 
+    /** Why that check can't be run. */
+    private Optional<String> defect = Optional.empty();
+
+    private int crashesInARow;
+    private int lastStatus;
+
     /** @param unit present in a unit that {@code install} has created */
-    ProgramWork(HangDetector detector, Optional<UnitRestarts> unit, Consumer<String> alerts) {
+    ProgramWork(HangDetector detector, Optional<UnitRestarts> unit, BiFunction<Duration, Runnable, Future<?>> timer) {
         this.detector = detector;
         this.unit = unit;
-        this.alerts = alerts;
+        this.timer = timer;
     }
 
     static ProgramWork unwatched() {
-        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), _ -> {});
+        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), (_, _) -> new CompletableFuture<>());
+    }
+
+    /** TERM and INT are requests to stop. systemd may send them to all processes, and the program may end first. */
+    static boolean isCrash(int status) {
+        return status != 0 && status != Signals.status("TERM") && status != Signals.status("INT");
     }
 
     @Override
@@ -51,9 +65,8 @@ final class ProgramWork implements SupervisedWork {
         channel = JobChannel.of(membership);
         report(unit.flatMap(UnitRestarts::earlierFailure));
         if (detector.timeToPass().isPresent()) {
-            labels = Optional.of(new OwnLabels(membership, alerts));
             reporter = WorkReporter.of(membership);
-            reportPass(0);
+            reporter.startedIn(0);
             detector.onDefect(this::noteDefect);
         }
         return () -> {};
@@ -70,40 +83,49 @@ final class ProgramWork implements SupervisedWork {
     @Override
     public synchronized Registration run(Epoch epoch, Consumer<String> onFailure) {
         awaited = Optional.of(epoch);
-        labels.ifPresent(own -> own.setStillStarting(detector.timeToPass()));
-        return detector.watch(epoch, () -> notePass(epoch), onFailure);
+        publish();
+        Registration watch = detector.watch(epoch, () -> notePass(epoch), onFailure);
+        if (crashesInARow == 0) {
+            return watch;
+        }
+        Future<?> recovery = timer.apply(RestartPolicy.STABLE_UPTIME, this::forgetCrashes);
+        return () -> {
+            recovery.cancel(false);
+            watch.close();
+        };
+    }
+
+    @Override
+    public synchronized void noteRestart(int status) {
+        crashesInARow = isCrash(status) ? crashesInARow + 1 : 0;
+        lastStatus = status;
+        publish();
+    }
+
+    private synchronized void forgetCrashes() {
+        crashesInARow = 0;
+        publish();
     }
 
     /** The program continues, but a command must not wait for a pass that can't come. */
-    private synchronized void noteDefect(Optional<String> defect) {
+    private synchronized void noteDefect(Optional<String> latest) {
         if (awaited.isPresent()) {
-            reportDefect(defect);
-            labels.ifPresent(own -> own.setStillStarting(defect.isEmpty() ? detector.timeToPass() : Optional.empty()));
+            defect = latest.map(SanitizedText::of);
+            publish();
         }
-    }
-
-    private void reportDefect(Optional<String> defect) {
-        channel.setProblems(
-                HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN,
-                defect.map(SanitizedText::of).stream().toList());
     }
 
     private synchronized void notePass(Epoch epoch) {
         if (awaited.equals(Optional.of(epoch))) {
             stopWaiting();
             report(Optional.empty());
-            reportPass(epoch.number());
+            reporter.startedIn(epoch.number());
         }
-    }
-
-    /** The lease rules read the report, and commands the label. */
-    private void reportPass(long epoch) {
-        reporter.startedIn(epoch);
-        labels.ifPresent(own -> own.set(GroupLabels.PASSED_EPOCH, Long.toString(epoch)));
     }
 
     @Override
     public synchronized void endTerm(Optional<String> failure) {
+        crashesInARow = 0;
         stopWaiting();
         if (failure.isPresent()) {
             report(failure);
@@ -112,8 +134,19 @@ final class ProgramWork implements SupervisedWork {
 
     private void stopWaiting() {
         awaited = Optional.empty();
-        reportDefect(Optional.empty());
-        labels.ifPresent(own -> own.setStillStarting(Optional.empty()));
+        defect = Optional.empty();
+        publish();
+    }
+
+    private void publish() {
+        List<String> faults = new ArrayList<>(defect.stream().toList());
+        if (crashesInARow >= CRASHES_OF_A_LOOP) {
+            faults.add("the program keeps crashing, and has last exited with " + lastStatus);
+        }
+        channel.setProblems(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN, faults);
+        Duration limit =
+                awaited.isPresent() && faults.isEmpty() ? detector.timeToPass().orElse(Duration.ZERO) : Duration.ZERO;
+        reporter.updateHost(host -> host.setStartLimitMs(limit.toMillis()));
     }
 
     private void report(Optional<String> failure) {

@@ -48,6 +48,8 @@ import dev.coordinator.host.state.StateOptions;
 import dev.coordinator.host.state.StateRoots;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.HostReport;
+import dev.coordinator.v1.WorkKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,7 +185,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     @Override
     public Member failedMember(List<String> commandLine) {
-        return UnitLabels.addTo(memberOptions.memberIgnoringErrors(pool, instance), context);
+        return memberOptions.memberIgnoringErrors(pool, instance);
     }
 
     @Override
@@ -271,10 +273,17 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     private Member member() {
         Member given = memberOptions.member(pool, instance);
         if (FailedUnit.isShippedUnit(context)) {
-            return UnitLabels.withUndeclared(UnitLabels.addTo(given, context), accept.undeclared(risks()));
+            return UnitReport.withHostLabel(given);
         }
         accept.require(risks());
         return given;
+    }
+
+    private HostReport hostReport() {
+        return UnitReport.of(service.isPresent() ? WorkKind.WORK_KIND_GROUP : WorkKind.WORK_KIND_PROGRAM, context)
+                .addAllUndeclared(
+                        accept.undeclared(risks()).stream().map(Risk::name).toList())
+                .build();
     }
 
     private int run() throws InterruptedException {
@@ -298,7 +307,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         }
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
             return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
-                    .execute(setup.config(), unit, log.get()::alert);
+                    .execute(setup.config(), hostReport(), unit, log.get()::alert);
         }
     }
 
@@ -407,13 +416,13 @@ public final class RunCommand extends CliCommand implements UnitCommand {
      * daemons survive the upgrade, and are reported.
      */
     private Daemons daemons() {
-        boolean mayBeUndeclared = service.isPresent() || UnitLabels.isInstalled(context);
+        boolean mayBeUndeclared = service.isPresent() || UnitReport.isInstalled(context);
         return options.daemons() == Daemons.UNDECLARED && !mayBeUndeclared ? Daemons.STOP : options.daemons();
     }
 
     private SupervisedWork work(HangDetector liveness, Optional<HealthChecker> health, StartReadiness readiness) {
         if (service.isEmpty()) {
-            return new ProgramWork(liveness, restarts, log.get()::alert);
+            return new ProgramWork(liveness, restarts, context.time()::schedule);
         }
         Optional<HealthChecker> preference = health.filter(check -> !check.isRequired());
         return GroupRunner.of(

@@ -9,6 +9,7 @@ import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.MembershipChanges;
+import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.UsageException;
@@ -27,6 +28,7 @@ import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.host.startcheck.StartReadiness;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.HostReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -84,7 +86,8 @@ final class RunExecution {
      *
      * @param unit present if systemd expects notifications
      */
-    int execute(RunConfig runConfig, Optional<UnitNotifier> unit, Consumer<String> alerts) throws InterruptedException {
+    int execute(RunConfig runConfig, HostReport host, Optional<UnitNotifier> unit, Consumer<String> alerts)
+            throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
         Signals.handle(
                 runConfig.program().stopSignal(),
@@ -103,7 +106,7 @@ final class RunExecution {
         Incarnation incarnation = directory.recordNewIncarnation();
         try (Coordinator coordinator =
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
-            Membership membership = join(coordinator, incarnation, supervisor);
+            Membership membership = join(coordinator, incarnation, supervisor, host);
             guard.reportStandIn(membership, alerts);
             StandbyMonitor standby = new StandbyMonitor(membership, incarnation, true);
             Runnable showRole = () -> unit.ifPresent(UnitNotifier::refresh);
@@ -127,7 +130,8 @@ final class RunExecution {
             return Optional.empty();
         }
         Incarnation incarnation = directory.recordNewIncarnation();
-        return Optional.of(new SteppedIncarnation(supervisor, join(coordinator, incarnation, supervisor), incarnation));
+        return Optional.of(new SteppedIncarnation(
+                supervisor, join(coordinator, incarnation, supervisor, HostReport.getDefaultInstance()), incarnation));
     }
 
     /** Incarnation that has a thread only while it {@linkplain #advance advances}. */
@@ -198,8 +202,9 @@ final class RunExecution {
                 .isPresent();
     }
 
-    private synchronized Membership join(Coordinator coordinator, Incarnation incarnation, Supervisor supervisor) {
-        joined = Optional.of(coordinator.join(member, incarnation, supervisor));
+    private synchronized Membership join(
+            Coordinator coordinator, Incarnation incarnation, Supervisor supervisor, HostReport host) {
+        joined = Optional.of(WorkReporter.join(coordinator, member, incarnation, supervisor, host));
         return joined.get();
     }
 

@@ -3,6 +3,7 @@ package dev.coordinator.host.service;
 import static java.util.Objects.requireNonNull;
 
 import dev.coordinator.command.Risk;
+import dev.coordinator.common.work.ReportedWork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class ManagedService {
 
     /** For people: "mosquitto.service", or "the group (192.0.2.10, nginx.service)". */
     public String subject() {
-        return members.size() == 1 ? members.getFirst().subject() : "the group (" + String.join(", ", subjects()) + ")";
+        return ReportedWork.subjectOf(subjects());
     }
 
     /** Short name for the default of the pool. It stays the same when an address or a later member is added. */

@@ -254,7 +254,7 @@ final class GroupScenariosTest {
 
         requireTermsAfterALongTime(2);
         assertThat(h2.client.delivered().partsDown()).containsExactly("a container crashes");
-        assertThat(h2.client.delivered().startedEpoch()).isZero();
+        assertThat(h2.claimsToRun()).isFalse();
     }
 
     @Test

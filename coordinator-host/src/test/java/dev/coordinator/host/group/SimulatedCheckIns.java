@@ -153,7 +153,7 @@ final class SimulatedCheckIns {
 
     private InstanceAttributes attributes() {
         String reason = isElectable() ? "" : report.flatMap(PublishReport::veto).orElse(restReason);
-        long workingEpoch = report.map(PublishReport::workingEpoch).orElse(0L);
+        long startedEpoch = report.map(PublishReport::startedEpoch).orElse(0L);
         List<WorkFacts.BrokenPart> failing = report.stream()
                 .flatMap(latest -> latest.failingParts().stream())
                 .map(part -> new WorkFacts.BrokenPart(false, part.name(), part.reason()))
@@ -161,7 +161,7 @@ final class SimulatedCheckIns {
         Map<String, String> labels = Map.of("site", rank.site());
         return new InstanceAttributes(
                         isElectable(), reason, rank.priority(), "", new TreeMap<>(labels), Info.NONE, 0, WorkFacts.NONE)
-                .withWork(new WorkFacts(OptionalLong.of(workingEpoch), Optional.empty(), failing));
+                .withWork(new WorkFacts(OptionalLong.of(startedEpoch), Optional.empty(), failing));
     }
 
     PoolFacts facts() {

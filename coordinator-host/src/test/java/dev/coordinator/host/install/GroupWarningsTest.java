@@ -52,7 +52,7 @@ final class GroupWarningsTest {
         host.addService("worker.service", state);
 
         assertThat(OmittedMembers.risks(
-                        "the group (10.0.0.100, web.service, worker.service)", List.of("web.service", gated), host))
+                        List.of("10.0.0.100", "web.service", "worker.service"), List.of("web.service", gated), host))
                 .hasSize(risks)
                 .allMatch(risk -> risk.name().equals("outside-lease=worker.service"));
     }
@@ -60,11 +60,11 @@ final class GroupWarningsTest {
     @ParameterizedTest
     @CsvSource({"the project /srv/shop, /srv/shop", "the container db, db"})
     void aContainerOfThePrimaryIsARiskWhileItRunsHere(String member, String name) throws IOException {
-        assertThat(OmittedMembers.risks(member, List.of(), host)).isEmpty();
+        assertThat(OmittedMembers.risks(List.of(member), List.of(), host)).isEmpty();
 
         host.respond("ps --quiet", command -> command.toString().contains(name) ? "0a1b\n" : "");
 
-        assertThat(OmittedMembers.risks(member, List.of(), host))
+        assertThat(OmittedMembers.risks(List.of(member), List.of(), host))
                 .map(Risk::name)
                 .containsExactly("outside-lease=" + name);
     }

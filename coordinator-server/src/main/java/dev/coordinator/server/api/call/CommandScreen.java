@@ -9,6 +9,7 @@ import dev.coordinator.lease.Precondition;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.server.api.work.ReportLabels;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.replication.ActiveRules;
@@ -102,12 +103,25 @@ public final class CommandScreen {
 
     private void submitWhenRulesAreKnown(
             Caller caller, Command.CheckIn checkIn, Urgency urgency, CommandCallback callback) {
-        if (checkIn.jobs().isEmpty()) {
+        if (checkIn.jobs().isEmpty() && !hasHostReport(checkIn)) {
             submitCheckIn(caller, checkIn, urgency, callback);
         } else {
             rules.readVersion(
-                    RulesVersion.V11, false, callback::failed, () -> submitCheckIn(caller, checkIn, urgency, callback));
+                    RulesVersion.V11,
+                    false,
+                    callback::failed,
+                    () -> submitCheckIn(caller, withStorableHostReport(checkIn), urgency, callback));
         }
+    }
+
+    private static boolean hasHostReport(Command.CheckIn checkIn) {
+        return checkIn.attributes().work().host().size() > 0;
+    }
+
+    private Command.CheckIn withStorableHostReport(Command.CheckIn checkIn) {
+        return hasHostReport(checkIn) && !rules.isAtLeast(RulesVersion.V11)
+                ? checkIn.withAttributes(ReportLabels.write(checkIn.attributes()))
+                : checkIn;
     }
 
     private void submitCheckIn(Caller caller, Command.CheckIn checkIn, Urgency urgency, CommandCallback callback) {

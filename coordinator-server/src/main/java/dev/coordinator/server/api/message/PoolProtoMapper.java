@@ -25,6 +25,7 @@ import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.server.api.text.ExplanationText;
 import dev.coordinator.server.api.text.PoolFindings;
+import dev.coordinator.server.api.work.WorkReports;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.server.replication.codec.SettingsFields;
 import dev.coordinator.v1.Checkpoints;
@@ -34,6 +35,7 @@ import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.ScheduledSwitchover;
+import dev.coordinator.v1.WorkReport;
 import java.util.List;
 
 /** Converts pools, instances and changes to protobuf messages. */
@@ -209,6 +211,10 @@ public final class PoolProtoMapper {
         view.cordon().ifPresent(cordon -> instance.setCordon(suspension(cordon)));
         view.duplicateId().ifPresent(duplicateId -> instance.setDispute(dispute(duplicateId)));
         view.eviction().ifPresent(eviction -> instance.setEviction(eviction(eviction)));
+        WorkReport work = WorkReports.of(view.attributes());
+        if (!work.equals(WorkReport.getDefaultInstance())) {
+            instance.setWork(work);
+        }
         instance.addAllProblems(JobMessages.problems(view.problems()));
         return instance;
     }

@@ -1,8 +1,11 @@
 package dev.coordinator.server.api.text;
 
-import com.google.common.base.Splitter;
-import dev.coordinator.common.work.GroupLabels;
-import dev.coordinator.lease.PoolJobs.LabelledInstance;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import dev.coordinator.common.work.ReportedWork;
+import dev.coordinator.lease.PoolView.InstanceView;
+import dev.coordinator.server.api.work.WorkReports;
+import dev.coordinator.v1.HostImage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,66 +18,43 @@ import java.util.stream.Collectors;
 final class GroupDifferences {
 
     private static final int MAX_NAMED = 3;
-    private static final Splitter WORDS = Splitter.onPattern("[ ,()]").omitEmptyStrings();
 
     private GroupDifferences() {}
 
-    /** The members include the addresses, but their label is missing if it would be too long. */
-    static Optional<String> ofMembers(List<LabelledInstance> hosts) {
-        return ofLabel(hosts, GroupLabels.MEMBERS)
-                .or(() -> ofLabel(hosts, GroupLabels.ADDRESSES))
-                .map(text -> "the hosts have different members: " + text);
-    }
-
-    static Optional<String> ofImages(List<LabelledInstance> hosts) {
-        Map<String, Map<String, String>> variantsByName = new TreeMap<>();
-        for (LabelledInstance host : hosts) {
-            for (String image : WORDS.split(host.labels().getOrDefault(GroupLabels.IMAGES, ""))) {
-                variantsByName
-                        .computeIfAbsent(image.split("=", 2)[0], _ -> new LinkedHashMap<>())
-                        .putIfAbsent(image, host.id() + " has " + image);
+    static Optional<String> ofMembers(List<InstanceView> hosts) {
+        Map<Set<String>, String> variants = new LinkedHashMap<>();
+        for (InstanceView host : hosts) {
+            List<String> members = WorkReports.hostOf(host.attributes()).getMembersList();
+            if (!members.isEmpty()) {
+                variants.putIfAbsent(namesOf(members), host.id() + " has " + ReportedWork.subjectOf(members));
             }
         }
-        variantsByName.keySet().removeIf(name -> haveSameContent(hosts, name));
+        return describe(variants).map(text -> "the hosts have different members: " + text);
+    }
+
+    /** Hosts may list the members in another order, and keep the folder of a project in another place. */
+    private static Set<String> namesOf(List<String> members) {
+        return members.stream().map(member -> member.replaceFirst(" /.*/", " ")).collect(Collectors.toSet());
+    }
+
+    static Optional<String> ofImages(List<InstanceView> hosts) {
+        Map<String, Map<String, String>> variantsByName = new TreeMap<>();
+        SetMultimap<String, String> contentsByName = HashMultimap.create();
+        for (InstanceView host : hosts) {
+            for (HostImage image : WorkReports.hostOf(host.attributes()).getImagesList()) {
+                variantsByName
+                        .computeIfAbsent(image.getName(), _ -> new LinkedHashMap<>())
+                        .putIfAbsent(image.getId(), host.id() + " has " + image.getName() + "=" + image.getId());
+                contentsByName.put(image.getName(), image.getContent().isEmpty() ? image.getId() : image.getContent());
+            }
+        }
+        // One image has different ids in Docker's two stores.
+        variantsByName.keySet().removeIf(name -> contentsByName.get(name).size() == 1);
         return variantsByName.values().stream()
                 .flatMap(variants -> describe(variants).stream())
                 .limit(MAX_NAMED)
                 .reduce((some, next) -> some + "; " + next)
                 .map(text -> "the hosts have different images: " + text);
-    }
-
-    /** One image has different ids in Docker's two stores. A host without room for the label of the contents reports only the id. */
-    private static boolean haveSameContent(List<LabelledInstance> hosts, String name) {
-        Set<String> contents = hosts.stream()
-                .filter(host -> !entryOf(host, GroupLabels.IMAGES, name).isEmpty())
-                .map(host -> entryOf(host, GroupLabels.IMAGE_CONTENTS, name))
-                .collect(Collectors.toSet());
-        return contents.size() == 1 && !contents.contains("");
-    }
-
-    private static String entryOf(LabelledInstance host, String label, String name) {
-        return WORDS.splitToStream(host.labels().getOrDefault(label, ""))
-                .filter(entry -> entry.startsWith(name + "="))
-                .findFirst()
-                .orElse("");
-    }
-
-    private static Optional<String> ofLabel(List<LabelledInstance> hosts, String label) {
-        Map<Set<String>, String> variants = new LinkedHashMap<>();
-        for (LabelledInstance host : hosts) {
-            String value = host.labels().getOrDefault(label, "");
-            if (!value.isEmpty()) {
-                variants.putIfAbsent(namesIn(value), host.id() + " has " + value);
-            }
-        }
-        return describe(variants);
-    }
-
-    /** Hosts may list the members in another order, and keep the folder of a project in another place. */
-    private static Set<String> namesIn(String members) {
-        return WORDS.splitToStream(members)
-                .map(word -> word.substring(word.lastIndexOf('/') + 1))
-                .collect(Collectors.toSet());
     }
 
     private static Optional<String> describe(Map<?, String> variants) {

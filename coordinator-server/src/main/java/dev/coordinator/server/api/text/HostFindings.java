@@ -1,22 +1,22 @@
 package dev.coordinator.server.api.text;
 
-import dev.coordinator.common.work.GroupLabels;
-import dev.coordinator.common.work.ReportedWork;
-import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
-import dev.coordinator.lease.ReportedJobs;
+import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
-import dev.coordinator.lease.ReportedJobs.ReportedProblem;
+import dev.coordinator.lease.Role;
+import dev.coordinator.server.api.work.WorkReports;
+import dev.coordinator.v1.HostReport;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.WorkKind;
+import dev.coordinator.v1.WorkReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The findings of a pool that come from what its instances report about their hosts and their groups. */
 record HostFindings(PoolView pool, FindingList found) {
@@ -24,7 +24,7 @@ record HostFindings(PoolView pool, FindingList found) {
     /** As many as one host can report, so that a standing problem doesn't hide the text of the next. */
     private static final int MAX_HOST_TEXTS = 8;
 
-    /** A group that needs longer to start may have a fault that older rules or an older host don't report. */
+    /** A group that needs longer to start may have a fault that its host doesn't see. */
     private static final long USUAL_START_MILLIS = Duration.ofMinutes(2).toMillis();
 
     /** One finding for each kind of problem that instances report. */
@@ -76,47 +76,64 @@ record HostFindings(PoolView pool, FindingList found) {
                                 + " correct what the host reports. Then restart coordctl there"));
     }
 
-    void checkHooks() {
-        String text = labelOfHosts(GroupLabels.HOOK_FAILED, _ -> true);
-        if (!text.isEmpty()) {
+    /** The findings that come from a {@link HostReport}. */
+    void checkReports(long wallMillis) {
+        checkStartOfGroup(wallMillis);
+        List<String> gaps = textsOfHosts(HostReport::getOutsideGate);
+        if (!gaps.isEmpty()) {
+            found.problem(
+                    PoolCheck.OUTSIDE_GATE,
+                    "work can run without the lease " + joined(gaps),
+                    gaps.size(),
+                    "run coordctl install again on each host, and then docker compose up -d on the primary; remove the"
+                            + " containers that the project no longer has");
+        }
+        GroupDifferences.ofMembers(pool.hosts())
+                .ifPresent(
+                        text -> found.problem(
+                                PoolCheck.MEMBERS_DIFFER,
+                                text,
+                                "run coordctl install with the same members on all hosts; otherwise a failover changes what runs"));
+        GroupDifferences.ofImages(pool.hosts())
+                .ifPresent(text -> found.warn(
+                        PoolCheck.IMAGES_DIFFER,
+                        text,
+                        "pull or load the same images on all hosts; otherwise a failover may change the version"));
+        List<String> hooks = textsOfHosts(HostReport::getFailedHook);
+        if (!hooks.isEmpty()) {
             found.warn(
                     PoolCheck.HOOK_FAILED,
-                    "a hook has failed " + text,
+                    "a hook has failed " + joined(hooks),
                     "see the log of coordctl there; this finding ends with that host's next term, or a restart of its coordctl");
         }
-    }
-
-    /** Finds installations that keep running although {@code coordctl install} would refuse them now. */
-    void checkUndeclared() {
-        String text = labelOfHosts(GroupLabels.UNDECLARED, value -> !value.isEmpty());
-        if (!text.isEmpty()) {
+        List<String> risks = textsOfHosts(host -> String.join(" ", host.getUndeclaredList()));
+        if (!risks.isEmpty()) {
             found.problem(
                     PoolCheck.UNDECLARED,
-                    "work can run twice or lose its data, and that is not declared; " + text,
+                    "work can run twice or lose its data, and that is not declared; " + joined(risks),
                     "run coordctl install again on each host; it changes nothing, and names the safe alternative and the value for --accept");
         }
     }
 
-    /** The view has the labels of the primary, and of the hosts of a group. */
-    private String labelOfHosts(String key, Predicate<String> counts) {
-        Map<InstanceId, Map<String, String>> labels = new LinkedHashMap<>();
-        pool.primary().ifPresent(primary -> labels.put(primary.instance(), primary.labels()));
-        pool.groupHosts().forEach(host -> labels.put(host.id(), host.labels()));
-        return labels.entrySet().stream()
-                .filter(host -> host.getValue().containsKey(key)
-                        && counts.test(host.getValue().get(key)))
-                .limit(MAX_HOST_TEXTS)
-                .map(host -> "on " + host.getKey() + ": " + host.getValue().get(key))
-                .collect(Collectors.joining("; "));
+    private List<String> textsOfHosts(Function<HostReport, String> field) {
+        List<String> texts = new ArrayList<>();
+        for (InstanceView host : pool.hosts()) {
+            String text = field.apply(WorkReports.hostOf(host.attributes()));
+            if (!text.isEmpty()) {
+                texts.add("on " + host.id() + ": " + text);
+            }
+        }
+        return texts;
     }
 
-    void checkGroup(long wallMillis) {
-        if (pool.groupHosts().isEmpty()) {
-            return;
-        }
+    private static String joined(List<String> texts) {
+        return texts.stream().limit(MAX_HOST_TEXTS).collect(Collectors.joining("; "));
+    }
+
+    private void checkStartOfGroup(long wallMillis) {
         pool.primary()
-                .filter(primary -> ReportedWork.isYetToStart(
-                        primary.labels(), primary.epoch().number()))
+                .filter(primary -> pool.hosts().stream()
+                        .anyMatch(host -> isYetToStart(host, primary.epoch().number())))
                 .ifPresent(primary -> found.add(
                         PoolCheck.GROUP_STARTING,
                         wallMillis - primary.sinceWallMillis() < USUAL_START_MILLIS
@@ -124,41 +141,13 @@ record HostFindings(PoolView pool, FindingList found) {
                                 : Severity.SEVERITY_WARNING,
                         primary.instance() + " is primary, but has not reported that its service runs",
                         "on its host run: journalctl --unit 'coordctl-service@*'"));
-        checkGates();
-        GroupDifferences.ofMembers(pool.groupHosts())
-                .ifPresent(
-                        text -> found.problem(
-                                PoolCheck.MEMBERS_DIFFER,
-                                text,
-                                "run coordctl install with the same members on all hosts; otherwise a failover changes what runs"));
-        GroupDifferences.ofImages(pool.groupHosts())
-                .ifPresent(text -> found.warn(
-                        PoolCheck.IMAGES_DIFFER,
-                        text,
-                        "pull or load the same images on all hosts; otherwise a failover may change the version"));
     }
 
-    private void checkGates() {
-        List<String> gaps = pool.groupHosts().stream()
-                .filter(host -> !host.labels()
-                        .getOrDefault(GroupLabels.OUTSIDE_GATE, "")
-                        .isEmpty())
-                .map(host -> "on " + host.id() + ": " + host.labels().get(GroupLabels.OUTSIDE_GATE))
-                .toList();
-        if (!gaps.isEmpty()) {
-            found.problem(
-                    PoolCheck.OUTSIDE_GATE,
-                    "work can run without the lease "
-                            + gaps.stream().limit(MAX_HOST_TEXTS).collect(Collectors.joining("; ")),
-                    gaps.size(),
-                    "run coordctl install again on each host, and then docker compose up -d on the primary; remove the"
-                            + " containers that the project no longer has");
-        }
-    }
-
-    private boolean repeatsGap(ReportedProblem problem) {
-        return problem.kind() == ProblemKind.START_DOUBTED
-                && pool.groupHosts().stream().anyMatch(host -> ReportedWork.isGapInGate(host.labels(), problem.text()));
+    private static boolean isYetToStart(InstanceView host, long epoch) {
+        WorkReport work = WorkReports.of(host.attributes());
+        return (host.role() == Role.PRIMARY || host.role() == Role.DRAINING)
+                && work.getHost().getKind() == WorkKind.WORK_KIND_GROUP
+                && work.getStartedEpoch() < epoch;
     }
 
     private void checkStarts() {
@@ -199,20 +188,12 @@ record HostFindings(PoolView pool, FindingList found) {
         });
     }
 
-    /** A host of 2.0.0 also sends some facts as doubts. */
-    private static boolean repeatsFact(ReportedProblem problem, ReportedJobs report) {
-        return problem.kind() == ProblemKind.START_DOUBTED
-                && Stream.of(ProblemKind.START_REFUSED, ProblemKind.TERM_FAILED, ProblemKind.PART_DOWN)
-                        .anyMatch(fact -> report.problems().contains(new ReportedProblem(fact, problem.text())));
-    }
-
     private Map<String, List<String>> instancesByText(ProblemKind kind) {
         Map<String, List<String>> instancesByText = new LinkedHashMap<>();
         pool.jobs()
                 .reports()
                 .forEach(each -> each.standingProblems()
-                        .filter(problem ->
-                                problem.kind() == kind && !repeatsFact(problem, each.report()) && !repeatsGap(problem))
+                        .filter(problem -> problem.kind() == kind)
                         .forEach(problem -> instancesByText
                                 .computeIfAbsent(problem.text(), _ -> new ArrayList<>())
                                 .add(each.instance().value())));

@@ -9,7 +9,6 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.MissingHosts;
-import dev.coordinator.lease.PoolJobs;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView;
@@ -19,8 +18,10 @@ import dev.coordinator.lease.PoolView.SuspensionView;
 import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
+import dev.coordinator.server.api.work.WorkReports;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.WorkKind;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -96,9 +97,7 @@ public final class PoolFindings {
         findings.checkJobs(jobs, false);
         HostFindings hosts = new HostFindings(pool, findings.found);
         hosts.checkHosts();
-        hosts.checkGroup(wallMillis);
-        hosts.checkHooks();
-        hosts.checkUndeclared();
+        hosts.checkReports(wallMillis);
         JobStatus.hostDifference(pool)
                 .ifPresent(text ->
                         findings.found.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
@@ -312,8 +311,9 @@ public final class PoolFindings {
 
     /** A host whose link or preferred check fails is unelectable, but takes over when the pool stays vacant. */
     private boolean hasStandbyWithFault(InstanceId primary) {
-        return pool.groupHosts().stream()
-                .map(PoolJobs.LabelledInstance::id)
+        return pool.hosts().stream()
+                .filter(host -> WorkReports.hostOf(host.attributes()).getKind() == WorkKind.WORK_KIND_GROUP)
+                .map(PoolView.InstanceView::id)
                 .anyMatch(host -> !host.equals(primary) && pool.jobs().questionsStartOf(host));
     }
 

@@ -13,6 +13,7 @@ import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.server.api.jobstatus.JobMessages;
+import dev.coordinator.server.api.work.WorkReports;
 import dev.coordinator.v1.Instance;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,11 +100,12 @@ public final class PreviewText {
                 .flatMap(id -> copy.instance(before.name(), id))
                 .flatMap(next -> new ReportedWork(Instance.newBuilder()
                                 .setInstanceId(next.id().value())
+                                .setWork(WorkReports.of(next.attributes()))
                                 .addAllProblems(JobMessages.problems(next.problems()))
                                 .build())
                         .warning())
                 .ifPresent(warning -> say("Warning: " + warning + "."));
-        GroupDifferences.ofMembers(before.groupHosts()).ifPresent(difference -> say("Warning: " + difference + "."));
+        GroupDifferences.ofMembers(before.hosts()).ifPresent(difference -> say("Warning: " + difference + "."));
     }
 
     private String lastGap() {

@@ -7,15 +7,17 @@ import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED
 import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.common.work.GroupLabels;
+import com.google.common.base.Splitter;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.server.api.AccessControlledNode;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.HostImage;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.HostReport;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.LeaseServiceGrpc;
@@ -23,14 +25,17 @@ import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.WorkKind;
+import dev.coordinator.v1.WorkReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The findings that come from what the instances of a pool without jobs report about their hosts. */
 final class HostFindingsTest {
@@ -127,11 +132,11 @@ final class HostFindingsTest {
     }
 
     @Test
-    void aFactThatIsAlsoReportedAsADoubtIsShownOnce() {
+    void factsHaveFindingsOfTheirOwn() {
         guarded.node.log.finalizeUpgrade();
         report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
-        report("b", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED, HOST_PROBLEM_KIND_START_DOUBTED);
-        report("c", HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED, HOST_PROBLEM_KIND_START_DOUBTED);
+        report("b", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED);
+        report("c", HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED);
 
         assertThat(String.join(" ", checks())).isEqualTo("part-down start-refused term-failed");
 
@@ -144,12 +149,7 @@ final class HostFindingsTest {
     @Test
     void liveHostsOfAGroupAreComparedAndHaveTheLabelOfTheirHost() {
         for (String id : List.of("a", "b")) {
-            LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
-                    .checkIn(checkIn("orders", id, 7, ++seq)
-                            .putLabels(GroupLabels.STARTED_EPOCH, "0")
-                            .putLabels(GroupLabels.MEMBERS, id + ".service")
-                            .putLabels(GroupLabels.IMAGES, "web=" + id)
-                            .build());
+            describe(id, web(id, "").addMembers(id + ".service"));
         }
 
         assertThat(finding("members-differ").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
@@ -166,7 +166,8 @@ final class HostFindingsTest {
     void aFailedHookIsAWarning() {
         LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
                 .checkIn(checkIn("orders", "a", 7, ++seq)
-                        .putLabels(GroupLabels.HOOK_FAILED, "the on-primary hook exited with 2")
+                        .setWork(WorkReport.newBuilder()
+                                .setHost(HostReport.newBuilder().setFailedHook("the on-primary hook exited with 2")))
                         .build());
 
         assertThat(finding("hook-failed").getSeverity()).isEqualTo(Severity.SEVERITY_WARNING);
@@ -176,12 +177,12 @@ final class HostFindingsTest {
     @Test
     void aPreferredCheckThatFailsEverywhereIsShownOnceForThePrimaryAndTheStandbyStillCounts() {
         guarded.node.log.finalizeUpgrade();
-        report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN, HOST_PROBLEM_KIND_START_DOUBTED);
+        report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
 
         LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
                 .checkIn(checkIn("orders", "b", 7, ++seq)
                         .setElectable(false)
-                        .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                        .setWork(WorkReport.newBuilder().setHost(group()))
                         .setJobReport(JobReport.newBuilder()
                                 .addProblems(HostProblem.newBuilder()
                                         .setKind(HOST_PROBLEM_KIND_START_DOUBTED)
@@ -194,44 +195,76 @@ final class HostFindingsTest {
 
     @Test
     void twoIdsOfOneImageAreNoDifferenceIfAllHostsShowItsContent() {
-        describe("a", Map.of(GroupLabels.IMAGES, "web=1", GroupLabels.IMAGE_CONTENTS, "web=x"));
-        describe("b", Map.of(GroupLabels.IMAGES, "web=2"));
+        describe("a", web("1", "x"));
+        describe("b", web("2", ""));
         assertThat(checks()).contains("images-differ");
-        describe("b", Map.of(GroupLabels.IMAGES, "web=2", GroupLabels.IMAGE_CONTENTS, "web=y"));
+        describe("b", web("2", "y"));
         assertThat(checks()).contains("images-differ");
 
-        describe("b", Map.of(GroupLabels.IMAGES, "web=2", GroupLabels.IMAGE_CONTENTS, "web=x"));
+        describe("b", web("2", "x"));
 
         assertThat(checks()).doesNotContain("images-differ");
     }
 
     @Test
     void aContainerOutsideTheGateIsAProblemUntilItIsGone() {
-        describe("a", Map.of(GroupLabels.OUTSIDE_GATE, "the container web is outside the gate"));
+        describe("a", group().setOutsideGate("the container web is outside the gate"));
         assertThat(finding("outside-gate").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
         assertThat(finding("outside-gate").getText()).endsWith("on a: the container web is outside the gate");
 
-        describe("a", Map.of(GroupLabels.OUTSIDE_GATE, ""));
+        describe("a", group());
 
         assertThat(checks()).doesNotContain("outside-gate");
     }
 
     @Test
     void aRiskIsAProblemUntilItIsDeclared() {
-        describe("a", Map.of(GroupLabels.UNDECLARED, "timer=report.timer"));
+        describe("a", group().addUndeclared("timer=report.timer"));
         assertThat(finding("undeclared").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
         assertThat(finding("undeclared").getText()).endsWith("on a: timer=report.timer");
 
-        describe("a", Map.of());
+        describe("a", group());
 
         assertThat(checks()).doesNotContain("undeclared");
     }
 
-    private void describe(String id, Map<String, String> labels) {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            10.0.0.1,a.service    | 10.0.0.2,a.service         | true
+            10.0.0.1,a.service    | a.service                  | true
+            a.service,b.service   | b.service,a.service        | false
+            the project /srv/shop | the project /opt/apps/shop | false
+            the project /srv/shop | the project /srv/blog      | true
+            a.service             | ''                         | false
+            """)
+    void membersDifferByTheirNames(String one, String other, boolean differs) {
+        Splitter commas = Splitter.on(',').omitEmptyStrings();
+        describe("a", group().addAllMembers(commas.split(one)));
+        describe("b", group().addAllMembers(commas.split(other)));
+
+        assertThat(checks().contains("members-differ")).isEqualTo(differs);
+    }
+
+    @Test
+    void anImageThatOnlyOneHostReportsIsNoDifference() {
+        describe("a", web("1", ""));
+        describe("b", group());
+
+        assertThat(checks()).doesNotContain("images-differ");
+    }
+
+    private static HostReport.Builder group() {
+        return HostReport.newBuilder().setKind(WorkKind.WORK_KIND_GROUP).setInstalled(true);
+    }
+
+    private static HostReport.Builder web(String id, String content) {
+        return group().addImages(HostImage.newBuilder().setName("web").setId(id).setContent(content));
+    }
+
+    private void describe(String id, HostReport.Builder host) {
         LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
                 .checkIn(checkIn("orders", id, 7, ++seq)
-                        .putLabels(GroupLabels.STARTED_EPOCH, "0")
-                        .putAllLabels(labels)
+                        .setWork(WorkReport.newBuilder().setStartedEpoch(0).setHost(host))
                         .build());
     }
 

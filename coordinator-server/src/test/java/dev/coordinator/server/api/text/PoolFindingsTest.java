@@ -3,7 +3,6 @@ package dev.coordinator.server.api.text;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.api.TestNode;
@@ -15,12 +14,14 @@ import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.HostReport;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
+import dev.coordinator.v1.WorkReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,7 +191,8 @@ final class PoolFindingsTest {
     private void stopInstalled(String instance, long incarnation) {
         node.leases()
                 .checkIn(checkIn("orders", instance, incarnation, ++seq)
-                        .putLabels(GroupLabels.INSTALLED, "true")
+                        .setWork(WorkReport.newBuilder()
+                                .setHost(HostReport.newBuilder().setInstalled(true)))
                         .build());
         leave(instance, incarnation);
     }
