@@ -13,6 +13,7 @@ import dev.coordinator.host.service.ListedContainer;
 import dev.coordinator.host.service.ManagedService;
 import dev.coordinator.host.service.MemberPlan;
 import dev.coordinator.host.service.ServiceState;
+import dev.coordinator.host.service.SliceDropIns;
 import dev.coordinator.host.service.UnitControl;
 import dev.coordinator.host.service.UnitProperties;
 import dev.coordinator.host.service.UnsafeServiceException;
@@ -47,6 +48,7 @@ public final class ComposeProject implements GroupMember {
     private final Path folder;
     private final Path root;
     private final HostCommands commands;
+    private final SliceDropIns dropIns;
     private final String slice;
     private final ComposeProgram compose;
     private final UngatedContainers ungated;
@@ -66,6 +68,7 @@ public final class ComposeProject implements GroupMember {
         this.folder = folder;
         this.root = root;
         this.commands = commands;
+        this.dropIns = new SliceDropIns(root, commands);
         this.slice = ContainerEngine.sliceOf(String.valueOf(folder.getFileName()));
         this.compose = new ComposeProgram(folder, commands);
         this.ungated = new UngatedContainers(slice, runtimeFolder().resolve(UNGATED_IDS), root);
@@ -419,6 +422,11 @@ public final class ComposeProject implements GroupMember {
             throw new IOException(ContainerEngine.STOPPED);
         }
         return ProjectRisks.of(inspected.orElseThrow(), slice, commands);
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        dropIns.provide();
     }
 
     @Override
