@@ -1,19 +1,23 @@
 package dev.coordinator.client;
 
+import com.google.protobuf.Timestamp;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.GuardedRun;
 import dev.coordinator.client.internal.job.JobChannel.ReceivedRequests;
+import dev.coordinator.client.internal.job.JobObserver;
 import dev.coordinator.client.internal.job.JobScheduler;
 import dev.coordinator.client.internal.job.ProcessWatch;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobReportLimits;
+import dev.coordinator.v1.BackgroundRuns;
 import dev.coordinator.v1.FailingPart;
 import dev.coordinator.v1.JobDescription;
 import dev.coordinator.v1.JobRequests;
+import dev.coordinator.v1.JobSource;
 import dev.coordinator.v1.ScheduleText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -47,15 +51,19 @@ final class DefaultJobScheduler implements JobScheduler {
     private final RunGate gate;
     private final WorkReporter reporter;
 
-    /** These three are guarded by this object. */
+    /** These four are guarded by this object. */
     private final Map<String, DeclaredJob> declared = new LinkedHashMap<>();
 
     private boolean hasNewDeclarations;
+    private boolean wereAllReplaced;
     private boolean hasEnded;
 
     private volatile List<FailedPart> otherBrokenParts = List.of();
     private volatile Predicate<String> deletableJobs = _ -> false;
     private volatile ElectionVeto hangVeto = _ -> {};
+    private volatile JobObserver observer = JobObserver.NONE;
+    private volatile boolean givesWay = true;
+    private List<Run> describedBackground = List.of();
     private Optional<String> reportedHang = Optional.empty();
     private Optional<JobTerm> term = Optional.empty();
     private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
@@ -92,6 +100,25 @@ final class DefaultJobScheduler implements JobScheduler {
                 remove(job);
             }
         };
+    }
+
+    @Override
+    public synchronized void replaceAll(List<DeclaredJob> jobs, boolean isComplete) {
+        declared.clear();
+        jobs.forEach(job -> declared.put(job.name(), job));
+        deletableJobs = _ -> isComplete;
+        wereAllReplaced = true;
+        declarationsChanged();
+    }
+
+    @Override
+    public void observe(JobObserver receiver) {
+        observer = receiver;
+    }
+
+    @Override
+    public void setGivesWay(boolean gives) {
+        givesWay = gives;
     }
 
     private synchronized void remove(DeclaredJob job) {
@@ -191,27 +218,51 @@ final class DefaultJobScheduler implements JobScheduler {
     private synchronized void followDeclarations(Optional<Epoch> held) {
         boolean isNewTerm = !term.map(JobTerm::epoch).equals(held);
         if (isNewTerm) {
-            term = held.map(epoch -> new JobTerm(epoch, context, this::isUnusedRecord));
+            term = held.map(epoch -> new JobTerm(epoch, context, this::isUnusedRecord, () -> observer));
         }
         if (isNewTerm || hasNewDeclarations) {
             term.ifPresent(current -> current.declare(declared));
         }
-        if (hasNewDeclarations) {
-            hasNewDeclarations = false;
-            context.channel()
-                    .describeAll(declared.values().stream()
-                            .map(DefaultJobScheduler::describe)
-                            .toList());
+        if (wereAllReplaced) {
+            term.ifPresent(JobTerm::reviewRecords);
         }
+        List<Run> background =
+                gate.running().stream().filter(Run::isInBackground).toList();
+        if (hasNewDeclarations || !background.equals(describedBackground)) {
+            describedBackground = background;
+            context.channel()
+                    .describeAll(declared.values().stream().map(this::describe).toList());
+        }
+        hasNewDeclarations = false;
+        wereAllReplaced = false;
     }
 
-    private static JobDescription describe(DeclaredJob job) {
+    private JobDescription describe(DeclaredJob job) {
         AnnouncedSchedule schedule = job.definition().announced();
-        return JobDescription.newBuilder()
+        JobDescription.Builder description = JobDescription.newBuilder()
                 .setName(job.name())
                 .setSchedule(ScheduleText.newBuilder().setText(schedule.text()).setTimeZone(schedule.zone()))
                 .setTimeLimitMs(job.timeLimit().orElse(Duration.ZERO).toMillis())
-                .setStoppable(true)
+                .setStoppable(true);
+        if (!job.source().equals(JobSource.getDefaultInstance())) {
+            description.setSource(job.source());
+        }
+        List<Run> background = describedBackground.stream()
+                .filter(run -> run.subject().name().equals(job.name()))
+                .toList();
+        if (!background.isEmpty()) {
+            description.setBackground(BackgroundRuns.newBuilder()
+                    .setEpoch(background.getFirst().epoch().number())
+                    .setCount(background.size())
+                    .setFirstDue(dueOf(background.getFirst()))
+                    .setLastDue(dueOf(background.getLast())));
+        }
+        return description.build();
+    }
+
+    private static Timestamp dueOf(Run run) {
+        return Timestamp.newBuilder()
+                .setSeconds(run.subject().due().orElseThrow())
                 .build();
     }
 
@@ -224,6 +275,9 @@ final class DefaultJobScheduler implements JobScheduler {
             reportedAwaitedJob = name;
             awaitedSinceNanos = OptionalLong.of(context.time().nanoTime());
             reporter.update(report -> report.setAwaitedJob(name));
+            if (!name.isEmpty() && gate.delaysMove()) {
+                observer.moveWaitsFor(name);
+            }
         }
         if (!name.isEmpty()
                 && awaitedSinceNanos.isPresent()
@@ -247,7 +301,8 @@ final class DefaultJobScheduler implements JobScheduler {
 
     private void reportBrokenParts() {
         List<FailedPart> parts = Stream.concat(
-                        otherBrokenParts.stream(), term.stream().flatMap(current -> current.brokenParts().stream()))
+                        otherBrokenParts.stream(),
+                        term.stream().filter(_ -> givesWay).flatMap(current -> current.brokenParts().stream()))
                 .limit(MAX_FAILING_PARTS)
                 .toList();
         if (!parts.equals(reportedParts)) {

@@ -1,11 +1,18 @@
 package dev.coordinator.client;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.job.DeclaredJob;
+import dev.coordinator.client.internal.job.ProgramRun;
+import dev.coordinator.client.internal.job.RunEnd;
+import dev.coordinator.v1.JobIncidentKind;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +34,7 @@ final class JobStart {
         /** It will never run. */
         record Cancelled() implements StartProgress {}
 
-        record RunEnded(Run run) implements StartProgress {}
+        record RunEnded(RunEnd end, Duration duration) implements StartProgress {}
     }
 
     private final DeclaredJob job;
@@ -95,6 +102,11 @@ final class JobStart {
         var _ = run.ended().thenRun(() -> ended(run));
         try {
             Object result = new JobRun(run, Instant.ofEpochSecond(due)).call(job.body());
+            if (result instanceof ProgramRun.Launcher launcher) {
+                run.leaveThread();
+                launcher.launch(new LaunchedRun(run));
+                return;
+            }
             if (result instanceof CompletionStage<?> stage) {
                 run.leaveThread();
                 var _ = stage.whenComplete((_, failure) -> run.end(causeOf(failure)));
@@ -116,6 +128,10 @@ final class JobStart {
     }
 
     private void ended(Run run) {
+        if (!(progress instanceof StartProgress.Open)) {
+            context.wake().run(); // A program was recorded earlier, but its background is no longer to be shown.
+            return;
+        }
         run.failure()
                 .filter(_ -> job.executor().isEmpty())
                 .ifPresent(failure -> LOG.log(
@@ -123,11 +139,69 @@ final class JobStart {
                         "%s epoch=%s the run of the job %s for %s has failed"
                                 .formatted(context.instance(), epoch, job.name(), Instant.ofEpochSecond(due)),
                         failure));
-        reach(new StartProgress.RunEnded(run));
+        Optional<JobIncidentKind> incident = run.interruption()
+                .map(Run.Interruption::incident)
+                .or(() -> run.failure().map(_ -> JobIncidentKind.JOB_INCIDENT_KIND_FAILED));
+        record(
+                run,
+                new RunEnd(
+                        incident,
+                        OptionalInt.empty(),
+                        run.failure().map(FailureText::of).orElse(""),
+                        false));
+    }
+
+    private void record(Run run, RunEnd end) {
+        reach(new StartProgress.RunEnded(end, run.age(context.time().nanoTime())));
     }
 
     private void reach(StartProgress next) {
         progress = next;
         context.wake().run();
+    }
+
+    private final class LaunchedRun implements ProgramRun {
+
+        private final Run run;
+
+        LaunchedRun(Run run) {
+            this.run = run;
+        }
+
+        @Override
+        public Epoch epoch() {
+            return epoch;
+        }
+
+        @Override
+        public Instant due() {
+            return Instant.ofEpochSecond(due);
+        }
+
+        @Override
+        public CompletableFuture<JobIncidentKind> interruption() {
+            return run.interrupted();
+        }
+
+        @Override
+        public void cancel() {
+            reach(new StartProgress.Cancelled());
+            end();
+        }
+
+        @Override
+        public void record(RunEnd end) {
+            JobStart.this.record(run, end);
+        }
+
+        @Override
+        public void continueInBackground() {
+            run.continueInBackground();
+        }
+
+        @Override
+        public void end() {
+            run.end(Optional.empty());
+        }
     }
 }

@@ -1,17 +1,18 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobIncidents;
 import dev.coordinator.client.internal.job.JobScheduler.FailedPart;
+import dev.coordinator.client.internal.job.RunEnd;
 import dev.coordinator.job.internal.EndedRun;
 import dev.coordinator.job.internal.JobBatch.JobDecision;
 import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.v1.JobIncident;
 import dev.coordinator.v1.JobIncidentKind;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** State of one job in one term. Used on the event loop only. */
 final class JobState {
@@ -24,6 +25,8 @@ final class JobState {
 
     /** When to plan it again, in seconds. */
     private long next;
+
+    private OptionalLong awaited = OptionalLong.empty();
 
     private Optional<JobStart> start = Optional.empty();
     /** The write that takes the latest start back. */
@@ -79,10 +82,17 @@ final class JobState {
         return taken;
     }
 
-    /** @param notBefore the earliest time of the next plan */
-    void planned(JobDecision decision, long notBefore) {
+    /**
+     * Returns whether the job waits for another time than after its last plan.
+     *
+     * @param notBefore the earliest time of the next plan
+     */
+    boolean planned(JobDecision decision, long notBefore) {
+        boolean isNews = !decision.next().equals(awaited);
+        awaited = decision.next();
         mustRecordEnd = false;
-        next = Math.max(decision.next().orElse(NEVER), notBefore);
+        next = Math.max(awaited.orElse(NEVER), notBefore);
+        return isNews;
     }
 
     void started(JobStart confirmed, Map<String, String> undoing) {
@@ -112,47 +122,48 @@ final class JobState {
                     mustUndo = !undo.isEmpty();
                     next = now + 1;
                 }
-                case JobStart.StartProgress.RunEnded(Run run) -> {
+                case JobStart.StartProgress.RunEnded(RunEnd end, Duration duration) -> {
                     start = Optional.empty();
-                    ended(run, open.due(), context);
+                    ended(end, open.due(), duration, context);
                 }
             }
         });
     }
 
-    private void ended(Run run, long due, JobContext context) {
-        String errorType = run.failure().map(FailureText::of).orElse("");
-        Optional<JobIncidentKind> incident = run.interruption()
-                .map(JobState::incidentOf)
-                .or(() -> run.failure().map(_ -> JobIncidentKind.JOB_INCIDENT_KIND_FAILED));
-        RunResult result = incident.map(kind -> kind == JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED
+    private void ended(RunEnd end, long due, Duration duration, JobContext context) {
+        RunResult result = end.incident()
+                .map(kind -> kind == JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED
                         ? RunResult.INTERRUPTED
                         : RunResult.FAILED)
                 .orElse(RunResult.OK);
-        long millis = run.age(context.time().nanoTime()).toMillis();
-        lastRun = Optional.of(new EndedRun(due, result, millis, OptionalInt.empty()));
+        lastRun = Optional.of(new EndedRun(due, result, duration.toMillis(), end.exitStatus()));
         mustRecordEnd = true;
         if (result == RunResult.OK) {
             failuresInARow = 0;
-        } else if (result == RunResult.FAILED) {
-            JobIncidentKind kind = incident.orElseThrow();
-            failure = Optional.of(JobIncidents.of(job.name(), kind, due)
-                    .setInstanceId(context.instance().instanceId())
-                    .setErrorOutput(errorType)
-                    .build());
-            if (kind != JobIncidentKind.JOB_INCIDENT_KIND_STOPPED) {
-                failuresInARow = Math.min(failuresInARow + 1, FAILURES_TO_GIVE_WAY);
-                latestFailure = run.wasInterrupted() ? "time limit" : errorType;
-            }
+            return;
+        }
+        JobIncidentKind kind = end.incident().orElseThrow();
+        // The planner reports an interruption too, but it knows nothing of a program's end.
+        if (result == RunResult.FAILED || end.exitStatus().isPresent()) {
+            failure = Optional.of(
+                    JobIncidents.of(job.name(), due, end, context.instance().instanceId())
+                            .build());
+        }
+        if (result == RunResult.FAILED && kind != JobIncidentKind.JOB_INCIDENT_KIND_STOPPED) {
+            countFailure(end, kind);
         }
     }
 
-    private static JobIncidentKind incidentOf(Run.Interruption cause) {
-        return switch (cause) {
-            case TIME_LIMIT -> JobIncidentKind.JOB_INCIDENT_KIND_TIMED_OUT;
-            case OPERATOR -> JobIncidentKind.JOB_INCIDENT_KIND_STOPPED;
-            case URGENT_MOVE, LEASE_ENDED, PLATFORM -> JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED;
-        };
+    private void countFailure(RunEnd end, JobIncidentKind kind) {
+        failuresInARow =
+                end.blamesInstance() ? FAILURES_TO_GIVE_WAY : Math.min(failuresInARow + 1, FAILURES_TO_GIVE_WAY);
+        if (kind == JobIncidentKind.JOB_INCIDENT_KIND_TIMED_OUT) {
+            latestFailure = "time limit";
+        } else {
+            latestFailure = end.exitStatus().isPresent()
+                    ? "exit status " + end.exitStatus().getAsInt()
+                    : end.errorOutput();
+        }
     }
 
     boolean hasStart() {
@@ -161,6 +172,10 @@ final class JobState {
 
     boolean needsWrite() {
         return mustUndo || mustRecordEnd;
+    }
+
+    boolean isRemoved() {
+        return isRemoved;
     }
 
     boolean isObsolete() {

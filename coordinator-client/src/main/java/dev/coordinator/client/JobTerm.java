@@ -4,6 +4,7 @@ import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.MembershipSnapshot.EpochCheckpoints;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobIncidents;
+import dev.coordinator.client.internal.job.JobObserver;
 import dev.coordinator.client.internal.job.JobScheduler.FailedPart;
 import dev.coordinator.job.internal.JobBatch;
 import dev.coordinator.job.internal.JobBatch.JobDecision;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +52,7 @@ final class JobTerm {
     private final long begin;
     private final JobContext context;
     private final Predicate<String> isUnusedRecord;
+    private final Supplier<JobObserver> observer;
     private final JobRecords records = new JobRecords();
     private final Map<String, JobState> jobs = new LinkedHashMap<>();
 
@@ -73,7 +76,8 @@ final class JobTerm {
     private record Plan(
             JobState state, JobDecision decision, long notBefore, boolean wasPaused, Map<String, String> undo) {}
 
-    JobTerm(Epoch epoch, JobContext context, Predicate<String> isUnusedRecord) {
+    JobTerm(Epoch epoch, JobContext context, Predicate<String> isUnusedRecord, Supplier<JobObserver> observer) {
+        this.observer = observer;
         this.isUnusedRecord = isUnusedRecord;
         this.epoch = epoch;
         this.begin = context.time().instant().getEpochSecond();
@@ -89,12 +93,20 @@ final class JobTerm {
         jobs.forEach((name, state) -> state.declare(Optional.ofNullable(declared.get(name))));
     }
 
+    /** Reads the records again, because the caller may have written some, and deletes those that are no longer used. */
+    void reviewRecords() {
+        records.distrust();
+        hasDeletedUnusedRecords = false;
+    }
+
     /** Takes the next step. Call it after each response, after each end of a run, and at {@link #untilNextDue}. */
     void update(EpochCheckpoints checkpoints) {
         if (jobs.isEmpty()
                 && request.isEmpty()
                 && (hasDeletedUnusedRecords
-                        || checkpoints.known().values().keySet().stream().noneMatch(isUnusedRecord))) {
+                        || (!checkpoints.omitsRecords()
+                                && checkpoints.known().values().keySet().stream()
+                                        .noneMatch(isUnusedRecord)))) {
             records.distrust();
             return;
         }
@@ -150,6 +162,7 @@ final class JobTerm {
                     "{0} jobs wait until their records can be stored: {1}",
                     context.instance(),
                     text);
+            observer.get().recordsRejected(text);
         }
         problem = Optional.of(new Problem(text, context.time().nanoTime(), needsUpgrade));
     }
@@ -176,11 +189,17 @@ final class JobTerm {
         } else if (records.beginRead()) {
             Map<String, String> read = new HashMap<>();
             send(PendingWrite.readOfRecords(epoch, read::putAll), () -> records.read(read));
-        } else if (admitsRuns && !hasDeletedUnusedRecords) {
+        } else if (admitsRuns
+                && !hasDeletedUnusedRecords
+                && jobs.values().stream().noneMatch(this::stillWritesUnusedRecord)) {
             deleteUnusedRecords();
         } else {
             plan(admitsRuns);
         }
+    }
+
+    private boolean stillWritesUnusedRecord(JobState state) {
+        return state.isRemoved() && isUnusedRecord.test(state.job().definition().checkpoint());
     }
 
     private void deleteUnusedRecords() {
@@ -259,7 +278,12 @@ final class JobTerm {
         plan.decision()
                 .warnings()
                 .forEach(text -> LOG.log(Level.WARNING, "{0} job {1}: {2}", context.instance(), name, text));
-        state.planned(plan.decision(), plan.notBefore());
+        plan.decision().warnings().forEach(text -> observer.get().warning(name, text));
+        if (state.planned(plan.decision(), plan.notBefore())) {
+            plan.decision().next().stream()
+                    .filter(next -> next > now)
+                    .forEach(next -> observer.get().nextRun(name, Instant.ofEpochSecond(next)));
+        }
         plan.decision().start().ifPresent(due -> {
             JobStart start = new JobStart(state.job(), epoch, due, context);
             state.started(start, plan.undo());

@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.internal.ProcessExit;
 import dev.coordinator.client.internal.job.GuardedRun;
 import dev.coordinator.client.internal.job.ProcessWatch;
+import dev.coordinator.v1.JobIncidentKind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,6 +26,14 @@ final class Run implements GuardedRun {
         Interruption(String text) {
             this.text = text;
         }
+
+        JobIncidentKind incident() {
+            return switch (this) {
+                case TIME_LIMIT -> JobIncidentKind.JOB_INCIDENT_KIND_TIMED_OUT;
+                case OPERATOR -> JobIncidentKind.JOB_INCIDENT_KIND_STOPPED;
+                case URGENT_MOVE, LEASE_ENDED, PLATFORM -> JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED;
+            };
+        }
     }
 
     /** @param due in seconds; empty for a call that has no record */
@@ -36,11 +45,13 @@ final class Run implements GuardedRun {
     private final ProcessWatch children;
     private final Consumer<Run> onEnd;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<JobIncidentKind> interrupted = new CompletableFuture<>();
 
     private volatile Optional<Thread> thread = Optional.of(Thread.currentThread());
     private volatile Optional<Interruption> interruption = Optional.empty();
     private volatile Optional<Throwable> failure = Optional.empty();
     private volatile boolean isPlatformShuttingDown;
+    private volatile boolean isInBackground;
     private boolean isEnding;
 
     Run(RunSubject subject, Epoch epoch, long beginNanos, ProcessWatch children, Consumer<Run> onEnd) {
@@ -93,6 +104,19 @@ final class Run implements GuardedRun {
         return ended;
     }
 
+    CompletableFuture<JobIncidentKind> interrupted() {
+        return interrupted;
+    }
+
+    /** Whether it is a program whose command has exited. */
+    boolean isInBackground() {
+        return isInBackground;
+    }
+
+    void continueInBackground() {
+        isInBackground = true;
+    }
+
     boolean isOnCurrentThread() {
         return thread.filter(Thread.currentThread()::equals).isPresent();
     }
@@ -107,6 +131,7 @@ final class Run implements GuardedRun {
             children.beforeInterrupt();
             running.interrupt();
         });
+        interrupted.complete(cause.incident());
         return true;
     }
 

@@ -7,6 +7,7 @@ import dev.coordinator.client.CheckpointQueue.PendingWrite;
 import dev.coordinator.client.MembershipSnapshot.EpochCheckpoints;
 import dev.coordinator.client.internal.job.DeclaredJob;
 import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.client.internal.job.JobObserver;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInResponse;
@@ -45,7 +46,8 @@ final class JobTermTest {
                     Thread::new,
                     Runnable::run,
                     () -> {}),
-            _ -> false);
+            _ -> false,
+            () -> JobObserver.NONE);
 
     private EpochCheckpoints delivered = EpochCheckpoints.NONE;
 

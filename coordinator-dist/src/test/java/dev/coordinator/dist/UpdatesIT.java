@@ -105,9 +105,10 @@ final class UpdatesIT {
         shell("rm -rf java opt");
 
         Files.writeString(
-                scratch.resolve("tab"), "CRON_TZ=Asia/Tokyo\n# name: late\n* * * * * * touch '" + scratch + "/late'\n");
+                scratch.resolve("tab"),
+                "CRON_TZ=Asia/Tokyo\n# name: late\n* * * * * * touch '" + scratch + "/late'; exit 3\n");
         awaitFile("late");
-        await("the webhook").until(() -> events.stream().anyMatch(event -> event.contains("cron/tab/late")));
+        await("the webhook").until(() -> events.stream().anyMatch(event -> event.contains("\"late\"")));
         stop(primary);
         awaitFile("standby.works");
         for (String page : List.of("/", "/console/main.js", "/openapi.json", "/metrics", "/v1/pools")) {
@@ -136,7 +137,7 @@ final class UpdatesIT {
                 cluster: {id: local, nodes: [{id: local, api: "127.0.0.1:%2$d", raft: "127.0.0.1:%3$d"}]}
                 http: {listen: "127.0.0.1:%4$d"}
                 webhooks:
-                  - {name: late, url: "https://127.0.0.1:%5$d/", secret_files: ["%1$s/secret"], pools: cron/tab/late}
+                  - {name: late, url: "https://127.0.0.1:%5$d/", secret_files: ["%1$s/secret"], events: [job_failed]}
                 """.formatted(
                         scratch,
                         ports.get(0),

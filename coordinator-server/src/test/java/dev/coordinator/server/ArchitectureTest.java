@@ -100,8 +100,8 @@ final class ArchitectureTest {
     /** Packages of {@code coordinator-host}. Each may import only those after it. */
     private static final List<String> HOST_ORDER = List.of(
             "install",
-            "cron",
             "run",
+            "cron",
             "group",
             "notify",
             "liveness",

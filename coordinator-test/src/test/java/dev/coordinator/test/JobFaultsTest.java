@@ -7,14 +7,20 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
-import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.client.internal.job.DeclaredJob;
+import dev.coordinator.client.internal.job.JobObserver;
+import dev.coordinator.client.internal.job.JobScheduler;
+import dev.coordinator.client.internal.job.ProgramRun;
+import dev.coordinator.client.internal.job.RunEnd;
 import dev.coordinator.job.internal.JobDefinition;
+import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobSchedule;
+import dev.coordinator.job.internal.PastRuns;
 import dev.coordinator.lease.JobRoom;
-import dev.coordinator.testing.ForwardingTime;
+import dev.coordinator.lease.Operation;
 import dev.coordinator.testing.JobLedger;
-import dev.coordinator.testing.ManualTime;
 import dev.coordinator.testing.SearchDepth;
+import dev.coordinator.v1.JobIncidentKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,8 +28,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.Future;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -35,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A job that is due every two seconds on three instances with skewed clocks: the real client and rules, simulated time. In two of three seeds, an operator also pauses it, resumes it and requests runs. */
+/** A job that is due every two seconds  on three instances: the real client and rules, simulated time. In two of three seeds, an operator also pauses it, resumes it and requests runs. */
 @Tag("search")
 final class JobFaultsTest {
 
@@ -47,14 +56,13 @@ final class JobFaultsTest {
             new JobSchedule.LocalTimes(local -> local.plusSeconds(2 - local.getSecond() % 2), ZoneOffset.UTC);
 
     private final List<JobInstance> instances = new ArrayList<>();
-    private final List<String> log = new ArrayList<>();
+    private final List<String> log = new CopyOnWriteArrayList<>();
     private TestCluster cluster = new TestCluster();
     private Random random = new Random(0);
     private JobLedger ledger = new JobLedger(false);
     private JobDefinition job = job(false);
     private Optional<Instant> pausedAt = Optional.empty();
     private int requestedStarts;
-    private final ManualTime time = new ManualTime().setWallClock(Instant.parse("2026-01-01T00:00:00Z"));
 
     @BeforeEach
     void silenceClients() {
@@ -63,6 +71,7 @@ final class JobFaultsTest {
 
     @AfterEach
     void close() {
+        instances.forEach(instance -> cluster.crash(instance.name)); // A close would wait for their runs.
         cluster.close();
         CLIENT_LOG.setLevel(null);
     }
@@ -81,14 +90,14 @@ final class JobFaultsTest {
         ledger = new JobLedger(job.repeatsInterrupted());
         cluster.setLease(POOL, Duration.ofMillis(500), Duration.ofSeconds(3));
         for (int i = 0; i < 3; i++) {
-            instances.add(new JobInstance("i" + i, Duration.ofMillis((i - 1L) * (1_000 + random.nextInt(4_000)))));
+            instances.add(new JobInstance("i" + i));
         }
         pass(5_000);
 
         for (int fault = 0; fault < 200; fault++) {
             pass(random.nextInt(8_000));
             if (random.nextBoolean()) {
-                passUntilAWriteIsUnderWay();
+                passUntilAStartIsUnderWay();
             }
             if (hasOperator) {
                 operate();
@@ -98,7 +107,7 @@ final class JobFaultsTest {
         resume();
         pass(30_000);
 
-        String record = primary().checkpoint();
+        String record = cluster.checkpoints(POOL).getOrDefault("job/tick", "");
         assertThat(cluster.checkpoints(POOL)).as("all requests were followed").containsOnlyKeys("job/tick");
         assertThat(requestedStarts > 10).isEqualTo(hasOperator);
         ledger.requireDoneOrReported(count(record, "missed"), count(record, "interrupted"));
@@ -109,11 +118,11 @@ final class JobFaultsTest {
     @Test
     void withoutRoomForItsRecordAJobReportsThatOnceAndRunsWhenThereIsRoom() {
         setOtherRecords("{\"next\":1}");
-        JobInstance instance = new JobInstance("a", Duration.ZERO);
+        JobInstance instance = new JobInstance("a");
         instances.add(instance);
         pass(20_000);
         assertThat(ledger.doneCount()).isZero();
-        assertThat(log).singleElement().asString().contains("no run starts", "job/tick", "TOO_LARGE");
+        assertThat(log).singleElement().asString().contains("TOO_LARGE");
 
         setOtherRecords("");
         pass(60_000);
@@ -132,12 +141,12 @@ final class JobFaultsTest {
 
     /** Makes a request as a node does, whose clock is right. */
     private void operate() {
-        long now = time.instant().getEpochSecond();
+        long now = cluster.now().getEpochSecond();
         switch (random.nextInt(4)) {
             case 0 -> cluster.setCheckpoints(POOL, Map.of(RUN, "{\"at\":" + now + "}"));
             case 1 -> {
                 if (pausedAt.isEmpty()) {
-                    pausedAt = Optional.of(time.instant());
+                    pausedAt = Optional.of(cluster.now());
                     cluster.setCheckpoints(POOL, Map.of(PAUSE, "{\"at\":" + now + "}"));
                 }
             }
@@ -148,9 +157,9 @@ final class JobFaultsTest {
     private void resume() {
         pausedAt.ifPresent(from -> {
             String times = "{\"from\":%d,\"at\":%d}"
-                    .formatted(from.getEpochSecond(), time.instant().getEpochSecond());
+                    .formatted(from.getEpochSecond(), cluster.now().getEpochSecond());
             cluster.setCheckpoints(POOL, Map.of(PAUSE, "", "job-resume/tick", times));
-            ledger.paused(from, time.instant());
+            ledger.paused(from, cluster.now());
         });
         pausedAt = Optional.empty();
     }
@@ -163,7 +172,7 @@ final class JobFaultsTest {
                 cluster.crash(victim.name);
                 instances.remove(victim);
                 pass(millis);
-                instances.add(new JobInstance(victim.name, victim.skew));
+                instances.add(new JobInstance(victim.name));
             }
             case 1 -> {
                 cluster.freeze(victim.name);
@@ -181,18 +190,9 @@ final class JobFaultsTest {
         }
     }
 
-    /** The cluster rejects a successor that has not checked in since its last fault. */
+    /** The cluster rejects it if no successor has checked in since its last fault. */
     private void switchOver() {
-        for (int attempt = 0; ; attempt++) {
-            try {
-                JobInstance old = primary();
-                cluster.makePrimary(instances.get((instances.indexOf(old) + 1 + random.nextInt(2)) % 3).name);
-                return;
-            } catch (IllegalStateException rejected) {
-                assertThat(attempt).as(rejected.getMessage()).isLessThan(20);
-                pass(1_000);
-            }
-        }
+        var _ = cluster.operate(POOL, new Operation.Switchover(Optional.empty()));
     }
 
     private JobInstance primary() {
@@ -206,19 +206,24 @@ final class JobFaultsTest {
         for (int passed = 0; passed < millis; passed += 100) {
             advance(100);
             instances.forEach(JobInstance::step);
+            noteRecordedEnd();
         }
     }
 
     /** Stops before, at or after the commit. */
-    private void passUntilAWriteIsUnderWay() {
-        for (int i = 0; i < 100 && primary().write.isEmpty(); i++) {
-            pass(100);
-        }
-        advance(random.nextInt(3));
+    private void passUntilAStartIsUnderWay() {
+        advance(2_000 - (int) (cluster.now().toEpochMilli() % 2_000) + random.nextInt(5));
+    }
+
+    private void noteRecordedEnd() {
+        JobRecord.parse(cluster.checkpoints(POOL).getOrDefault("job/tick", ""))
+                .map(JobRecord::run)
+                .filter(run -> run.result() == JobRecord.RunResult.OK)
+                .ifPresent(run -> ledger.recorded(Instant.ofEpochSecond(run.due())));
     }
 
     private void advance(int millis) {
-        time.advance(Duration.ofMillis(millis));
+
         cluster.advance(Duration.ofMillis(millis));
     }
 
@@ -230,129 +235,77 @@ final class JobFaultsTest {
                 .sum();
     }
 
-    /** A process that uses its runner as {@code coordctl run} does. Some runs need longer than the period. */
-    private final class JobInstance implements PrimaryListener {
+    /** A process that runs a program as {@code coordctl} does. Some runs need longer than the period. */
+    private final class JobInstance implements JobObserver {
 
         final String name;
-        final Duration skew;
         final Membership membership;
-        final JobRunner runner;
-        /** Lines of the latest write. They don't count if that write is taken back. */
-        final List<String> reports = new ArrayList<>();
+        final Queue<ProgramRun> confirmed = new ConcurrentLinkedQueue<>();
 
         boolean frozen;
-        Optional<Epoch> epoch = Optional.empty();
-        Optional<Future<?>> write = Optional.empty();
-        Optional<Instant> running = Optional.empty();
-        Optional<Instant> ending = Optional.empty();
+        Optional<ProgramRun> running = Optional.empty();
         Instant workEnds = Instant.MIN;
-        /** The checkpoints in the cluster when the latest start was sent. */
-        Map<String, String> beforeStart = Map.of();
 
-        JobInstance(String name, Duration skew) {
+        JobInstance(String name) {
             this.name = name;
-            this.skew = skew;
-            this.runner = new JobRunner(
-                    job,
-                    line -> {
-                        log.add(line);
-                        reports.add(line);
-                        ending = Optional.empty(); // Not confirmed.
-                    },
-                    new ForwardingTime(time) {
-                        @Override
-                        public Instant instant() {
-                            return super.instant().plus(skew);
-                        }
-                    });
-            this.membership = cluster.client(name).join(Member.of(POOL, name), this);
+            this.membership = cluster.client(name).join(Member.of(POOL, name), new PrimaryListener() {
+                @Override
+                public void onPrimary(Epoch epoch) {}
+
+                // Half of the runs end while the instance drains.
+                @Override
+                public void onStandby(StandbyReason reason) {
+                    step();
+                    running.ifPresent(run -> end(run, random.nextBoolean()));
+                }
+            });
+            ProgramRun.Launcher launcher = confirmed::add;
+            JobScheduler.of(membership).observe(this);
+            JobScheduler.of(membership).add(new DeclaredJob(job, Optional.empty(), Optional.empty(), () -> launcher));
         }
 
         @Override
-        public void onPrimary(Epoch granted) {
-            epoch = Optional.of(granted);
+        public void warning(String ofJob, String text) {
+            log.add(text);
+            ledger.logged(text);
         }
 
-        /** Half of the runs end while the instance drains. */
         @Override
-        public void onStandby(StandbyReason reason) {
-            Epoch old = epoch.orElseThrow();
-            epoch = Optional.empty();
-            if (awaitWrite().isPresent()) {
-                reports.clear();
-                write = Optional.of(runner.cancel(membership, old));
-            } else if (running.isPresent() && random.nextBoolean()) {
-                finish(old);
-            }
-            running = Optional.empty();
-            awaitWrite();
-            countReports();
+        public void recordsRejected(String reason) {
+            log.add(reason);
         }
 
         void step() {
-            if (frozen
-                    || epoch.isEmpty()
-                    || write.filter(pending -> !pending.isDone()).isPresent()) {
+            if (frozen) {
                 return;
             }
-            if (write.isPresent()) {
-                Optional<Instant> due = settle();
-                countReports();
-                if (due.isPresent() && membership.isPrimary()) {
-                    ledger.started(due.get());
-                    requirePauseIsFollowed();
-                    running = due;
-                    workEnds = time.instant().plusMillis(random.nextInt(random.nextInt(10) == 0 ? 5_000 : 1_000));
-                }
-            } else if (running.isEmpty()) {
-                beforeStart = cluster.checkpoints(POOL);
-                write = Optional.of(runner.advance(membership, epoch.get()));
-                if (write.get().isDone()) {
-                    assertThat(settle()).isEmpty();
-                }
-            } else if (time.instant().isAfter(workEnds)) {
-                finish(epoch.get());
+            running.filter(run -> run.interruption().isDone() || cluster.now().isAfter(workEnds))
+                    .ifPresent(run -> end(run, !run.interruption().isDone()));
+            Optional.ofNullable(confirmed.poll()).ifPresent(this::start);
+        }
+
+        private void start(ProgramRun run) {
+            if (membership.stopReason(run.epoch()).isPresent()) {
+                run.cancel();
+                return;
             }
+            ledger.started(run.due());
+            boolean isRequested = PastRuns.parse(cluster.checkpoints(POOL).getOrDefault("job/tick", "")).runs().stream()
+                    .anyMatch(past -> past.due() == run.due().getEpochSecond() && past.requested());
+            requestedStarts += isRequested ? 1 : 0;
+            running = Optional.of(run);
+            workEnds = cluster.now().plusMillis(random.nextInt(random.nextInt(10) == 0 ? 5_000 : 1_000));
         }
 
-        private void countReports() {
-            reports.forEach(ledger::logged);
-            reports.clear();
-        }
-
-        private void requirePauseIsFollowed() {
-            if (beforeStart.containsKey(RUN)) {
-                requestedStarts++;
-            } else if (pausedAt.isPresent()) {
-                assertThat(beforeStart).as("a start in a pause").doesNotContainKey(PAUSE);
-            }
-        }
-
-        private void finish(Epoch writer) {
-            ledger.done(running.orElseThrow());
-            ending = running;
+        private void end(ProgramRun run, boolean isDone) {
             running = Optional.empty();
-            write = Optional.of(runner.finish(membership, writer, true));
-        }
-
-        private Optional<Instant> awaitWrite() {
-            for (int i = 0; write.isPresent() && !write.get().isDone(); i++) {
-                assertThat(i).as("a write ends with its lease").isLessThan(1_000);
-                advance(10);
+            if (isDone) {
+                ledger.done(run.due());
             }
-            return write.isPresent() ? settle() : Optional.empty();
-        }
-
-        private Optional<Instant> settle() {
-            write = Optional.empty();
-            Optional<Instant> due = runner.settle();
-            ending.ifPresent(ledger::recorded);
-            ending = Optional.empty();
-            return due;
-        }
-
-        String checkpoint() {
-            return membership.checkpoints(epoch.orElseThrow()).get("job/tick").orElseThrow();
+            Optional<JobIncidentKind> incident =
+                    isDone ? Optional.empty() : Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED);
+            run.record(new RunEnd(incident, OptionalInt.of(isDone ? 0 : 143), "", false));
+            run.end();
         }
     }
 }

@@ -2,179 +2,180 @@ package dev.coordinator.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.client.internal.job.DeclaredJob;
+import dev.coordinator.client.internal.job.JobScheduler;
+import dev.coordinator.client.internal.job.ProgramRun;
+import dev.coordinator.client.internal.job.RunEnd;
 import dev.coordinator.job.internal.JobDefinition;
-import dev.coordinator.job.internal.JobSchedule;
-import dev.coordinator.testing.ManualTime;
+import dev.coordinator.lease.Operation;
+import dev.coordinator.v1.JobIncidentKind;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.Future;
+import java.util.OptionalInt;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the records of hourly jobs keep for operators, in room of their own. One instance runs them all. */
+/** What the records of hourly programs keep for operators, and what their runs do to the lease. */
 final class JobHistoryTest {
 
     private static final String POOL = "nightly";
-    private static final JobSchedule HOURLY = new JobSchedule.LocalTimes(
-            local -> local.withMinute(0).withSecond(0).plusHours(1), ZoneOffset.UTC);
 
     private final TestCluster cluster = new TestCluster();
-    private final ManualTime time = new ManualTime().setWallClock(Instant.parse("2026-01-01T00:00:00Z"));
-    private final List<JobRunner> runners = new ArrayList<>();
-    private final List<String> log = new ArrayList<>();
-    private Membership membership;
-    private Epoch epoch;
+    private final Membership host = cluster.client("host-1").join(Member.of(POOL, "host-1"));
+    private final JobScheduler scheduler = JobScheduler.of(host);
+    private final BlockingQueue<ProgramRun> runs = new LinkedBlockingQueue<>();
 
     @BeforeEach
-    void join() {
-        membership = cluster.client("host-1").join(Member.of(POOL, "host-1"));
-        cluster.advance(Duration.ofSeconds(1));
-        epoch = membership.lease().orElseThrow().epoch();
+    void declareOneJob() {
+        declare(true, "j0");
     }
 
     @AfterEach
     void close() {
+        cluster.crash("host-1"); // A close would wait for its runs.
         cluster.close();
     }
 
     @Test
     void runIsAddedToTheFieldsOfTheFirstRelease() {
-        addJobs(1);
-        runAll(7);
+        end(nextRun(), 7);
 
-        assertThat(record()).isEqualTo("""
-                        {"next":1767232800,"epoch":1,"due":1767229200,"failures":1,"result":"failed",\
-                        "used":[[1767229200,1767229200]],"failed":1,"failedAt":1767229201,\
-                        "runs":[[1767229200,1767229200,"host-1",0,"failed",1500,7]]}""");
+        assertThat(record()).matches("""
+                \\{"next":946692000,"epoch":1,"due":946688400,"failures":1,"result":"failed",\
+                "used":\\[\\[946688400,946688400]],"failed":1,"failedAt":94668840\\d,\
+                "runs":\\[\\[946688400,946688400,"host-1",0,"failed",\\d+,7]]}""");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 8})
-    void failedRunStaysInTheListForADay(int jobs) {
-        addJobs(jobs);
-        runAll(7);
+    @Test
+    void failedRunStaysInTheListForADay() {
+        end(nextRun(), 7);
         for (int hour = 1; hour < 24; hour++) {
-            runAll(0);
+            end(nextRun(), 0);
         }
-        assertThat(record()).contains("\"failed\",1500,7]", "\"failed\":1").doesNotContain("failures");
+        assertThat(record()).contains(",7]", "\"failed\":1").doesNotContain("failures");
 
-        runAll(0);
-        runAll(0);
+        end(nextRun(), 0);
+        end(nextRun(), 0);
+
         assertThat(record()).doesNotContain("\"failed\",").contains("\"failed\":1");
-        assertThat(Pattern.compile("host-1").matcher(record()).results().count())
-                .isEqualTo(10);
+        assertThat(Pattern.compile("host-1").matcher(record()).results()).hasSize(10);
     }
 
     @Test
-    void theLargestCheckpointsOfTheApplicationFitBesideFullRecords() {
-        addJobs(3);
-        for (int hour = 0; hour < 10; hour++) {
-            runAll(0);
-        }
-        String before = record();
-        Map<String, String> own = new TreeMap<>();
-        for (int i = 10; i < 42; i++) {
-            own.put("k" + i, "x".repeat(125));
-        }
-
-        membership.writeCheckpoints(epoch, own);
-
-        assertThat(cluster.checkpoints(POOL)).containsAllEntriesOf(own);
-        assertThat(record()).isEqualTo(before);
-        assertThat(runAll(0)).isEqualTo(3);
-        assertThat(log).isEmpty();
-    }
-
-    @Test
-    void startThatIsCommittedAfterAPauseIsTakenBack() {
-        addJobs(1);
-        String before = record();
-        JobRunner runner = runners.get(0);
-        time.advance(Duration.ofHours(1));
-
-        cluster.setCheckpoints(POOL, Map.of("job-pause/j0", "{}"));
-
-        assertThat(advance(runner)).isEmpty();
-        assertThat(record()).contains("running");
-        assertThat(advance(runner)).isEmpty();
-        assertThat(record()).isEqualTo(before);
-    }
-
-    @Test
-    void requestedRunThatHasNotBegunIsRequestedAgainAndRemovalLeavesNothing() {
-        addJobs(1);
-        JobRunner runner = runners.get(0);
+    void requestedRunThatHasNotBegunIsRequestedAgain() {
         cluster.setCheckpoints(POOL, Map.of("job-run/j0", "{}", "job-pause/j0", "{}"));
         Map<String, String> requested = cluster.checkpoints(POOL);
         cluster.advance(Duration.ofMinutes(1));
-
-        assertThat(advance(runner)).isPresent();
         assertThat(cluster.checkpoints(POOL)).doesNotContainKey("job-run/j0");
-        settle(runner, runner.cancel(membership, epoch));
-        assertThat(cluster.checkpoints(POOL)).isEqualTo(requested);
 
-        settle(runner, runner.remove(membership, epoch));
-        assertThat(cluster.checkpoints(POOL)).isEmpty();
+        scheduler.setOpen(false);
+        runs.remove().cancel();
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(cluster.checkpoints(POOL)).isEqualTo(requested);
     }
 
     @Test
     void runThatWasCutOffKeepsItsExitStatusAndIsStillReported() {
-        addJobs(1);
-        JobRunner runner = runners.get(0);
-        time.advance(Duration.ofHours(1));
-        advance(runner);
+        end(
+                nextRun(),
+                new RunEnd(Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED), OptionalInt.of(143), "", false));
 
-        settle(runner, runner.interrupt(membership, epoch, 143));
-        advance(runner);
-
-        assertThat(record()).contains("\"interrupted\",0,143]", "\"interrupted\":1");
+        assertThat(record()).containsPattern("\"interrupted\",\\d+,143]").contains("\"interrupted\":1");
     }
 
-    private void addJobs(int count) {
-        for (int i = 0; i < count; i++) {
-            JobDefinition job = new JobDefinition("j" + runners.size(), HOURLY, Duration.ofDays(1), false, "");
-            runners.add(new JobRunner(job, log::add, time));
-            runners.forEach(this::advance);
+    @Test
+    void aRemovedJobLosesItsRecordAfterItsRunUnlessTheListIsIncomplete() {
+        declare(true, "j0", "j1");
+        cluster.setCheckpoints(POOL, Map.of("job-pause/j1", "{}"));
+        ProgramRun run = nextRun();
+
+        declare(false);
+        assertThat(cluster.checkpoints(POOL)).containsKeys("job/j0", "job/j1");
+        declare(true);
+        assertThat(record()).contains("running");
+        end(run, 0);
+
+        assertThat(cluster.checkpoints(POOL)).containsOnlyKeys("job-pause/j1");
+    }
+
+    @Test
+    void aMoveWaitsForTheBackgroundWhichDelaysNoLaterRun() {
+        joinStandby();
+        ProgramRun first = nextRun();
+        first.continueInBackground();
+        first.record(exit(0, false));
+        end(nextRun(), 0);
+
+        var _ = cluster.operate(POOL, new Operation.Switchover(Optional.empty()));
+        cluster.advance(Duration.ofSeconds(20));
+        assertThat(cluster.primary(POOL)).contains("host-1");
+        first.end();
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(cluster.primary(POOL)).contains("host-2");
+    }
+
+    @Test
+    void aFailureOfTheHostLetsItGiveWayAtOnceUnlessItsJobsNeverMoveIt() {
+        joinStandby();
+        scheduler.setGivesWay(false);
+        for (int hour = 0; hour < 4; hour++) {
+            end(nextRun(), exit(127, true));
         }
+        end(nextRun(), 0);
+        assertThat(cluster.primary(POOL)).contains("host-1");
+
+        scheduler.setGivesWay(true);
+        end(nextRun(), exit(127, true));
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(cluster.primary(POOL)).contains("host-2");
     }
 
-    /** Lets the next hour begin, and returns the number of runs. */
-    private int runAll(int exitStatus) {
-        Instant due = Instant.ofEpochSecond(HOURLY.after(time.instant().getEpochSecond()));
-        time.advance(Duration.between(time.instant(), due));
-        int runs = 0;
-        for (JobRunner runner : runners) {
-            if (advance(runner).isPresent()) {
-                time.advance(Duration.ofMillis(1_500));
-                settle(runner, runner.finish(membership, epoch, exitStatus));
-                runs++;
-            }
-        }
-        return runs;
+    private void joinStandby() {
+        var _ = cluster.client("host-2").join(Member.of(POOL, "host-2"));
     }
 
-    private Optional<Instant> advance(JobRunner runner) {
-        return settle(runner, runner.advance(membership, epoch));
+    private void declare(boolean isComplete, String... names) {
+        ProgramRun.Launcher launcher = runs::add;
+        List<DeclaredJob> jobs = Stream.of(names)
+                .map(name -> new DeclaredJob(
+                        JobDefinition.ofCron(name, "0 * * * *"), Optional.empty(), Optional.empty(), () -> launcher))
+                .toList();
+        scheduler.replaceAll(jobs, isComplete);
+        cluster.advance(Duration.ofSeconds(1));
     }
 
-    private Optional<Instant> settle(JobRunner runner, Future<?> write) {
-        cluster.advance(Duration.ofMillis(20));
-        assertThat(write).isDone();
-        return runner.settle();
+    /** Lets the next hour begin. */
+    private ProgramRun nextRun() {
+        cluster.advance(Duration.ofSeconds(3_601 - cluster.now().getEpochSecond() % 3_600));
+        return runs.remove();
+    }
+
+    private static RunEnd exit(int status, boolean blamesHost) {
+        Optional<JobIncidentKind> incident =
+                status == 0 ? Optional.empty() : Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_FAILED);
+        return new RunEnd(incident, OptionalInt.of(status), "", blamesHost);
+    }
+
+    private void end(ProgramRun run, int status) {
+        end(run, exit(status, false));
+    }
+
+    private void end(ProgramRun run, RunEnd end) {
+        run.record(end);
+        run.end();
+        cluster.advance(Duration.ofSeconds(2));
     }
 
     private String record() {

@@ -27,14 +27,14 @@ public final class JobText {
 
     /** The jobs of one pool. */
     public static Table ofPool(List<Job> jobs, ZoneId zone) {
-        return addColumns(new Columns<>(), zone)
+        return addColumns(new Columns<>(), jobs, zone)
                 .add("MISSED", Job::getMissed)
                 .add("INTERRUPTED", Job::getInterrupted)
                 .of(jobs);
     }
 
     static Table ofAllPools(List<Job> jobs, boolean wide, ZoneId zone) {
-        return addColumns(new Columns<Job>().add("POOL", Job::getPool), zone)
+        return addColumns(new Columns<Job>().add("POOL", Job::getPool), jobs, zone)
                 .addIf(wide, "FILE", JobText::place)
                 .addIf(wide, "INSTANCE", job -> latest(job).getInstanceId())
                 .addIf(wide, "DURATION", job -> duration(latest(job)))
@@ -43,12 +43,11 @@ public final class JobText {
                 .of(jobs);
     }
 
-    private static Columns<Job> addColumns(Columns<Job> columns, ZoneId zone) {
-        return columns.add(
-                        "JOB",
-                        job -> job.getSource().getTitle().isEmpty()
-                                ? job.getName()
-                                : job.getSource().getTitle())
+    private static Columns<Job> addColumns(Columns<Job> columns, List<Job> jobs, ZoneId zone) {
+        boolean hasTitles =
+                jobs.stream().anyMatch(job -> !job.getSource().getTitle().isEmpty());
+        return columns.add("JOB", Job::getName)
+                .addIf(hasTitles, "RUNS", job -> job.getSource().getTitle())
                 .add("SCHEDULE", Job::getSchedule)
                 .add("ZONE", Job::getTimeZone)
                 .add("LAST RUN", job -> job.hasLastRun() ? Formats.timestamp(job.getLastRun(), zone) : "")

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.coordinator.cli.CliRunner;
-import dev.coordinator.client.Member;
 import dev.coordinator.host.cron.CrontabParser.Dialect;
 import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.testing.ManualTime;
@@ -12,14 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +36,7 @@ final class CronCommandTest {
         assertThat(result.status()).isZero();
         assertThat(result.err()).contains("line 1: MAILTO has no effect");
         assertThat(result.out())
-                .contains("\"cron/my_jobs/a\"", today.plus(3, ChronoUnit.DAYS).toString())
+                .contains("\"name\": \"a\"", today.plus(3, ChronoUnit.DAYS).toString())
                 .doesNotContain(today.plus(4, ChronoUnit.DAYS).toString());
     }
 
@@ -113,7 +109,7 @@ final class CronCommandTest {
         Files.setPosixFilePermissions(directory.resolve("mail"), PosixFilePermissions.fromString("rw-rw-rw-"));
         CliRunner.Result exposed = cli.run("cron", "--check", directory.toString());
 
-        assertThat(result.out()).contains("cron/cron.d/mail/daily", "cron/cron.d/shop/daily", "Jobs: 2.");
+        assertThat(result.out()).contains("mail:daily", "shop:daily", "Jobs: 2.");
         assertThat(result.err()).contains("old.disabled is skipped").doesNotContain("placeholder");
         assertThat(exposed.status()).isEqualTo(2);
         assertThat(exposed.err()).contains("mail: other users may write it");
@@ -145,13 +141,16 @@ final class CronCommandTest {
                 CRON_TZ=hunter2 and more
                 """;
         JobSpecs specs = new JobSpecs(
-                Member.of("cron/app", "a"),
-                Duration.ofHours(1),
-                false,
+                "",
                 user -> Account.parse(user, "", "0"),
                 (name, line) -> {},
                 new JobSpecs.RunOptions(
-                        Optional.empty(), Daemons.UNDECLARED, 0, false, new SystemVariables(folder, name -> false)),
+                        new JobOptions(),
+                        Daemons.UNDECLARED,
+                        Optional.empty(),
+                        0,
+                        false,
+                        new SystemVariables(folder, name -> false)),
                 new ManualTime());
         Dialect dialect = new Dialect(false, true, ZoneOffset.UTC);
 
@@ -171,21 +170,21 @@ final class CronCommandTest {
     void checkShowsNoValueInTheNameOfANewJob() throws IOException {
         CliRunner.Result result = cli.run("cron", "--check", file("@daily PGPASSWORD='hunter2' pg_dump db"));
 
-        assertThat(result.out()).contains("cron/my_jobs/pg_dump-").doesNotContain("hunter2-");
+        assertThat(result.out()).contains("pg_dump-").doesNotContain("hunter2-");
         assertThat(result.err()).isEmpty();
     }
 
     @Test
-    void checkShowsThePoolsThatTheStateDirectoryHas() throws IOException {
+    void checkShowsTheNamesThatTheStateDirectoryHas() throws IOException {
         String file = file("#Ansible: purge\n@daily purge-orders");
         String[] check = {"cron", "--check", "--id=a", "--state-dir=" + folder, file};
-        assertThat(cli.run(check).out()).contains("cron/my_jobs/purge\n");
+        assertThat(cli.run(check).out()).startsWith("purge (line 2)");
         String derived = "purge-orders-" + Crontab.digest("\0purge-orders\0");
 
         Files.createFile(Files.createDirectory(folder.resolve("cron+my_jobs+" + derived + ".d"))
                 .resolve("a.state"));
 
-        assertThat(cli.run(check).out()).contains("cron/my_jobs/" + derived + "\n");
+        assertThat(cli.run(check).out()).startsWith(derived + " (line 2)");
     }
 
     @Test
@@ -196,17 +195,6 @@ final class CronCommandTest {
         for (String line : List.of("cd / && setsid -w work >log 2>&1", "su app -c 'mkdir -p a &'", "setsid -f a &")) {
             assertThat(warnings("@daily " + line)).doesNotContain("daemon");
         }
-    }
-
-    @Test
-    void theSiteCountsAsALabel() throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("cron", "--id=a", file("@daily true")));
-        IntStream.range(0, 13).forEach(number -> arguments.add("--label=l" + number + "=x"));
-
-        CliRunner.Result result = cli.with("COORDINATOR_SITE", "east").run(arguments.toArray(String[]::new));
-
-        assertThat(result.status()).isEqualTo(2);
-        assertThat(result.err()).contains("at most 12 times on a host with a site");
     }
 
     private String warnings(String text) throws IOException {

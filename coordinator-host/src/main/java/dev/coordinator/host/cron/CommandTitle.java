@@ -194,7 +194,7 @@ final class CommandTitle {
         String first = words.isEmpty() ? "" : taskWord(words.get(0));
         boolean hasSecond = words.size() > 1
                 && !first.isEmpty()
-                && (program.equals("wp") || (program + first).matches("(npm|yarn|pnpm) run"));
+                && (program.equals("wp") || (program + first).matches("(npm|yarn|pnpm) run|(docker|podman) compose"));
         return hasSecond ? first + taskWord(words.get(1)) : first;
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * Jobs of a crontab, by their names.
  *
- * <p>The name decides in which pool a job runs and which record it continues. So every host and every release must
+ * <p>The name decides which record a job continues. So every host and every release must
  * compute the same name, wherever the line stands in the file. Where releases differ, {@link CrontabReader} chooses.
  *
  * <p>A wrong line or variable never renames another job. If a host can't tell which name a job had, it rejects that
@@ -124,8 +124,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
                     .filter(wrong -> wrong.hasCommand(entry.command()))
                     .findFirst();
             if (twin.isPresent() && !isRepeated) {
-                // The name depends on whether that line counts. Under a new name, the job would run beside its old
-                // self.
+                // The name depends on whether that line counts. Under a new name, the job would lose its record.
                 Optional<String> known = Stream.of(
                                 base, hint(entry.command()) + "-" + digest(identityAmong(alike, entry)))
                         .filter(isLineKnown)

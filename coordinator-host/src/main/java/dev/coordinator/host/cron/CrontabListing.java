@@ -24,8 +24,8 @@ record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
     List<String> text() {
         List<String> lines = new ArrayList<>();
         crontab.jobs().forEach((name, job) -> {
-            lines.add(name + " (line " + job.line() + ")");
-            lines.add("  pool      " + specs.pool(name));
+            lines.add(CrontabSet.jobName(name) + " (line " + job.line() + ")");
+
             if (!specs.title(job).isEmpty()) {
                 lines.add("  shown as  " + SanitizedText.of(specs.title(job)));
             }
@@ -61,12 +61,11 @@ record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
 
     private Struct json(String name, CrontabEntry job) {
         return new JsonObjectBuilder()
-                .with("name", CrontabSet.nameOf(name))
+                .with("name", CrontabSet.jobName(name))
                 .with("title", specs.title(job))
                 .with("timeLimitMs", Values.of((double)
                         specs.timeLimit(job).orElse(Duration.ZERO).toMillis()))
                 .with("daemons", specs.daemons(job).word())
-                .with("pool", specs.pool(name))
                 .with("line", Values.of(job.line()))
                 .with("schedule", job.scheduleText())
                 .with("zone", job.zone().getId())

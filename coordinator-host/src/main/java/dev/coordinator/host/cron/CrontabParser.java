@@ -7,7 +7,6 @@ import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.cron.Crontab.RejectedLine;
 import dev.coordinator.host.guard.CommandInspection;
 import dev.coordinator.host.guard.Daemons;
-import dev.coordinator.host.run.RunSettings;
 import dev.coordinator.job.internal.CronLine;
 import dev.coordinator.job.internal.JobSchedule;
 import java.time.Duration;
@@ -241,8 +240,8 @@ final class CrontabParser {
 
     private void readTimeLimit(String text) {
         nextTimeLimit = DurationText.parse(text)
-                .filter(limit -> limit.compareTo(RunSettings.MIN_TIME_LIMIT) >= 0
-                        && limit.compareTo(RunSettings.MAX_TIME_LIMIT) <= 0);
+                .filter(limit -> limit.compareTo(JobOptions.MIN_TIME_LIMIT) >= 0
+                        && limit.compareTo(JobOptions.MAX_TIME_LIMIT) <= 0);
         lineOfNextTimeLimit = number;
         warnIf(nextTimeLimit.isEmpty(), "this comment sets no time limit. Write a time from 1s to 365d, such as 30m");
     }

@@ -1,159 +1,92 @@
 package dev.coordinator.host.cron;
 
+import com.google.common.base.Suppliers;
 import dev.coordinator.host.cron.CrontabParser.Dialect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Reader of crontabs that may have run before, on this host or on others. A job must keep its name, and all hosts must
- * agree on it: under another name it would lose its record and its pause, and run twice.
+ * Reader of crontabs that may have run before, on this host or on others. A job must keep its name:
+ * under another one it would lose its record and its pause.
  *
  * <p>Releases name some lines differently: those with the comment of a tool, those that begin with a quoted value, and those
  * whose first plain word is a redirection. Such a line takes the name under which the cluster has a job. Only a new job gets the name of this release.
  */
 final class CrontabReader implements FollowedCrontab.Reader {
 
-    /** Source of the jobs that exist. */
-    @FunctionalInterface
-    interface Records {
-
-        /**
-         * Returns the pools with this prefix that have a job; empty if this host may not read them.
-         *
-         * @throws IllegalArgumentException if that is unknown now
-         */
-        Optional<Set<String>> poolsBelow(String prefix);
-    }
-
     /** @param isFormer whether only earlier releases give that name to a new job */
     private record Candidate(String name, CrontabEntry entry, boolean isFormer) {}
 
     /**
-     * The names that one line may have, each list with the former name first. Hosts of earlier releases can't follow,
-     * so that one wins if the cluster has both.
+     * The names that one line may have, each list with the former name first.
      *
-     * @param usual by the convention of {@link JobNaming}
-     * @param others by the opposite one
+     * @param others without the names from tools
      */
     private record LineNames(List<Candidate> usual, List<Candidate> others) {
 
-        boolean isAmbiguous() {
-            return usual.size() + others.size() > 1;
-        }
-
-        Candidate among(Predicate<String> exists) {
-            return first(usual, exists).or(() -> first(others, exists)).orElse(usual.getLast());
-        }
-
-        /** Other hosts may have the job, and to run it twice is worse than to show its former name. */
-        Candidate withoutRecords(Predicate<String> isKnownHere) {
-            return first(usual, isKnownHere).orElse(usual.getFirst());
-        }
-
-        private static Optional<Candidate> first(List<Candidate> candidates, Predicate<String> exists) {
-            return candidates.stream().filter(each -> exists.test(each.name())).findFirst();
+        /** @param isCertain whether it is known which jobs exist. Otherwise a former name is better than a lost record */
+        Candidate among(Predicate<String> exists, BooleanSupplier isCertain) {
+            if (usual.size() + others.size() == 1) {
+                return usual.getFirst();
+            }
+            return Stream.concat(usual.stream(), others.stream())
+                    .filter(each -> exists.test(each.name()))
+                    .findFirst()
+                    .orElseGet(() -> isCertain.getAsBoolean() ? usual.getLast() : usual.getFirst());
         }
     }
 
-    /** The ambiguous lines of a file, and the names that the records gave them. */
-    private record Choices(List<LineNames> lines, List<Candidate> chosen) {}
-
     private final Dialect dialect;
-    private final JobNaming naming;
-    private final Records records;
-    private final Supplier<List<String>> earlierPools;
-    private final Consumer<String> alerts;
+    private final boolean mayIgnoreToolNames;
+    private final Supplier<Optional<Set<String>>> recorded;
+    private final Set<String> knownHere;
 
-    /** By the prefix of the file's pools. */
-    private final Map<String, Choices> choices = new HashMap<>();
-
-    private final Set<String> unusedNames = new HashSet<>();
-    private final Set<Boolean> reportedConventions = new HashSet<>();
-
-    /** @param earlierPools those that this host has joined before */
+    /**
+     * @param mayIgnoreToolNames whether a line with such a name may keep a derived one
+     * @param recorded the names of the jobs that the cluster has; empty if this host may not read them. It throws an
+     *     {@link IllegalArgumentException} if they are unknown now
+     * @param knownHere the names of the jobs that the state directory has
+     */
     CrontabReader(
             Dialect dialect,
-            JobNaming naming,
-            Records records,
-            Supplier<List<String>> earlierPools,
-            Consumer<String> alerts) {
-        this.alerts = alerts;
+            boolean mayIgnoreToolNames,
+            Supplier<Optional<Set<String>>> recorded,
+            Set<String> knownHere) {
         this.dialect = dialect;
-        this.naming = naming;
-        this.records = records;
-        this.earlierPools = earlierPools;
+        this.mayIgnoreToolNames = mayIgnoreToolNames;
+        this.recorded = recorded;
+        this.knownHere = knownHere;
     }
 
     @Override
     public Crontab parse(String text, JobSpecs specs) {
-        Set<String> knownHere = earlierPools.get().stream()
-                .flatMap(pool -> specs.jobOf(pool).stream())
-                .collect(Collectors.toSet());
-        Crontab usual = parse(text, naming.usesToolNames(), knownHere);
-        boolean hasConventions = naming.isAutomatic() && hasToolNames(text);
-        List<LineNames> lines =
-                namesOf(usual, hasConventions ? parse(text, !naming.usesToolNames(), knownHere) : usual);
-        List<Candidate> chosen = choose(lines, specs.pool(""), knownHere);
-        if (hasLostToolName(lines, chosen) && !hasJobWithToolName(lines, specs.pool("")) && naming.noteDerivedName()) {
-            return parse(text, specs);
-        }
-        lines.forEach(line -> line.others().forEach(other -> unusedNames.add(other.name())));
-        chosen.forEach(each -> unusedNames.remove(each.name()));
-
+        Supplier<Optional<Set<String>>> names = Suppliers.memoize(recorded::get); // Most files don't need them.
+        Predicate<String> exists = name -> names.get().orElse(knownHere).contains(specs.jobName(name));
+        Crontab usual = CrontabParser.parseValidLines(text, dialect, exists);
+        Crontab derived = mayIgnoreToolNames && hasToolNames(text)
+                ? CrontabParser.parseValidLines(text, dialect.withToolNames(false), exists)
+                : usual;
         Map<String, CrontabEntry> jobs = new LinkedHashMap<>();
-        chosen.forEach(each -> jobs.put(each.name(), each.entry()));
         List<String> warnings = new ArrayList<>(usual.warnings());
-        chosen.stream()
-                .filter(each ->
-                        each.isFormer() && Crontab.mayNameValue(each.entry().command()))
-                .map(CrontabReader::passwordWarning)
-                .forEach(warnings::add);
-        if (hasConventions) {
-            reportRenaming(knownHere);
-        }
-        if (hasConventions && !naming.usesToolNames()) {
-            warnings.add("the jobs keep the names under which they already run, and don't take those of Ansible, Puppet"
-                    + " or Chef. To change that, restart all hosts with --tool-names=true");
+        for (LineNames line : namesOf(usual, derived)) {
+            Candidate chosen = line.among(exists, () -> names.get().isPresent());
+            jobs.put(chosen.name(), chosen.entry());
+            if (chosen.isFormer() && Crontab.mayNameValue(chosen.entry().command())) {
+                warnings.add(passwordWarning(chosen));
+            }
         }
         return new Crontab(Collections.unmodifiableMap(jobs), List.copyOf(warnings), usual.rejections());
-    }
-
-    /** Whether a line of the crontab may have had this name. Only the operator may delete that record. */
-    boolean keepsRecordOf(String name) {
-        return unusedNames.contains(name);
-    }
-
-    /** Whether a line now has a job under a name that wins: a host without the permission {@code read} has read the line later. */
-    boolean isOutdated() {
-        try {
-            return choices.entrySet().stream()
-                    .anyMatch(file -> records.poolsBelow(file.getKey())
-                            .map(pools -> among(file.getValue().lines(), file.getKey(), pools))
-                            .filter(now -> !now.equals(file.getValue().chosen()))
-                            .isPresent());
-        } catch (IllegalArgumentException unknownNow) {
-            return false;
-        }
-    }
-
-    /** Call it before all files are read again. */
-    void forgetChoices() {
-        choices.clear();
-    }
-
-    private Crontab parse(String text, boolean usesToolNames, Set<String> knownHere) {
-        return CrontabParser.parseValidLines(text, dialect.withToolNames(usesToolNames), knownHere::contains);
     }
 
     /** A name that the usual convention gives to any line is no alternative, so two lines never get the same name. */
@@ -182,61 +115,10 @@ final class CrontabReader implements FollowedCrontab.Reader {
         return former.equals(name) ? List.of(present) : List.of(new Candidate(former, entry, true), present);
     }
 
-    private List<Candidate> choose(List<LineNames> lines, String prefix, Set<String> knownHere) {
-        List<LineNames> ambiguous =
-                lines.stream().filter(LineNames::isAmbiguous).toList();
-        Optional<Set<String>> pools = ambiguous.isEmpty() ? Optional.empty() : records.poolsBelow(prefix);
-        if (pools.isEmpty()) {
-            choices.remove(prefix);
-            return lines.stream()
-                    .map(line -> line.withoutRecords(knownHere::contains))
-                    .toList();
-        }
-        choices.put(prefix, new Choices(ambiguous, among(ambiguous, prefix, pools.get())));
-        return among(lines, prefix, pools.get());
-    }
-
-    private static List<Candidate> among(List<LineNames> lines, String prefix, Set<String> pools) {
-        return lines.stream()
-                .map(line -> line.among(name -> pools.contains(prefix + name)))
-                .toList();
-    }
-
-    private static boolean hasLostToolName(List<LineNames> lines, List<Candidate> chosen) {
-        for (int at = 0; at < lines.size(); at++) {
-            if (lines.get(at).usual().getFirst().entry().givenName().isPresent()
-                    && chosen.get(at).entry().givenName().isEmpty()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Then the crontab has run with these names, and a tool has only taken over one of its lines since. */
-    private boolean hasJobWithToolName(List<LineNames> lines, String prefix) {
-        Set<String> pools = records.poolsBelow(prefix).orElse(Set.of());
-        return lines.stream()
-                .filter(line -> !line.others().isEmpty())
-                .map(line -> line.usual().getFirst())
-                .anyMatch(usual -> usual.entry().givenName().isPresent() && pools.contains(prefix + usual.name()));
-    }
-
     private static String passwordWarning(Candidate job) {
         return "line " + job.entry().line() + ": this job has the name that earlier releases gave it, which may contain"
                 + " the value of a variable. All readers of the cluster see it. If that is a password, write"
                 + " '# name: NAME' above the line, and change the password";
-    }
-
-    private void reportRenaming(Set<String> knownHere) {
-        boolean uses = naming.usesToolNames();
-        if (naming.followsOtherHost()
-                && !Collections.disjoint(knownHere, unusedNames)
-                && reportedConventions.add(uses)) {
-            alerts.accept("Another host runs the jobs " + (uses ? "with" : "without")
-                    + " the names of Ansible, Puppet or Chef. This host follows it, so that no job runs twice. The records"
-                    + " and pauses under the former names stay, but don't apply. To return to them, restart all hosts with"
-                    + " --tool-names=" + !uses + ".");
-        }
     }
 
     private static boolean hasToolNames(String text) {

@@ -1,12 +1,12 @@
 package dev.coordinator.host.cron;
 
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableMap;
 import dev.coordinator.command.text.SanitizedText;
-import dev.coordinator.host.run.RunLog;
-import dev.coordinator.host.run.SupervisedJob.JobSpec;
-import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,48 +19,46 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What {@code coordctl cron} runs: one crontab, or those of a directory. A job's key is its name, and in a directory
- * {@code FILE/NAME}. So its pool is the prefix, a slash, and its key.
+ * One crontab, or those of a directory, whose jobs share a pool. A job's key is its name in the file, and in a directory
+ * {@code FILE/NAME}.
  */
 final class CrontabSet {
 
     /** The key of the crontab that is given as a file. */
     private static final String ONLY_FILE = "";
 
-    private final Optional<CrontabDirectory> directory;
+    private static final int MAX_NAME = 64;
+
+    private final Path path;
     private final JobSpecs specs;
-    private final RunLog log;
+    private final CronLog log;
     private final Time time;
     private final SortedMap<String, FollowedCrontab> files = new TreeMap<>();
 
     /** Files that the last listing lacked. An editor may replace a file in two steps, so it takes two listings to remove one. */
     private final Set<String> absent = new HashSet<>();
 
-    private final SortedMap<String, HostProblem> unusableNames = new TreeMap<>();
+    private boolean isDirectory;
 
     private Optional<HostProblem> directoryProblem = Optional.empty();
     private List<String> loggedWarnings = List.of();
 
-    private CrontabSet(Optional<CrontabDirectory> directory, JobSpecs specs, RunLog log, Time time) {
-        this.directory = directory;
+    /** @param file may also be a directory, or appear later */
+    CrontabSet(CrontabFile file, JobSpecs specs, CronLog log, Time time) {
+        this.path = file.path();
         this.specs = specs;
         this.log = log;
         this.time = time;
-    }
-
-    static CrontabSet ofFile(CrontabFile file, JobSpecs specs, RunLog log, Time time) {
-        CrontabSet set = new CrontabSet(Optional.empty(), specs, log, time);
-        set.files.put(ONLY_FILE, new FollowedCrontab(file, specs, log));
-        return set;
-    }
-
-    static CrontabSet ofDirectory(CrontabDirectory directory, JobSpecs specs, RunLog log, Time time) {
-        return new CrontabSet(Optional.of(directory), specs, log, time);
+        files.put(ONLY_FILE, new FollowedCrontab(file, specs, log));
     }
 
     /** Reads what has changed. Returns whether any jobs were replaced. */
     boolean refresh(FollowedCrontab.Reader reader, boolean evenIfUnchanged) {
-        boolean hasChanged = directory.isPresent() && followDirectory(directory.get());
+        if (!isDirectory && Files.isDirectory(path)) {
+            isDirectory = true;
+            files.remove(ONLY_FILE);
+        }
+        boolean hasChanged = isDirectory && followDirectory(new CrontabDirectory(path));
         if (directoryProblem.isPresent()) {
             return false;
         }
@@ -91,28 +89,18 @@ final class CrontabSet {
                 .filter(warning -> !loggedWarnings.contains(warning))
                 .forEach(warning -> log.report(SanitizedText.of(folder.path() + ": " + warning) + "."));
         loggedWarnings = listing.warnings();
-        listing.crontabs().forEach(name -> follow(name, folder.path().resolve(name)));
-        unusableNames.keySet().retainAll(listing.crontabs());
+        for (String name : listing.crontabs()) {
+            files.computeIfAbsent(
+                    name,
+                    _ -> new FollowedCrontab(
+                            new CrontabFile(path.resolve(name), true, time), specs.forFile(name), log));
+        }
         listing.crontabs().forEach(absent::remove);
         boolean hasRemoved = files.keySet().removeAll(absent);
         absent.clear();
         absent.addAll(files.keySet());
         listing.crontabs().forEach(absent::remove);
         return hasRemoved;
-    }
-
-    private void follow(String name, Path file) {
-        if (files.containsKey(name) || unusableNames.containsKey(name)) {
-            return;
-        }
-        try {
-            files.put(name, new FollowedCrontab(new CrontabFile(file, true, time), specs.forFile(name), log));
-        } catch (IllegalArgumentException tooLong) {
-            String text =
-                    file.toAbsolutePath().normalize() + ": its name can't be part of a pool's: " + tooLong.getMessage();
-            log.alert(SanitizedText.of(text) + ". None of its jobs runs.");
-            unusableNames.put(name, unreadable(text));
-        }
     }
 
     private static HostProblem unreadable(String text) {
@@ -124,43 +112,48 @@ final class CrontabSet {
 
     /** The jobs that this host runs, by key. */
     Map<String, JobSpec> jobs() {
+        return allJobs().entrySet().stream()
+                .limit(CrontabParser.MAX_JOBS)
+                .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private int countJobs() {
+        return files.values().stream().mapToInt(file -> file.jobs().size()).sum();
+    }
+
+    static String tooMany(int jobs) {
+        return "the files of a directory may have " + CrontabParser.MAX_JOBS + " jobs in all, not " + jobs;
+    }
+
+    private Map<String, JobSpec> allJobs() {
         Map<String, JobSpec> all = new LinkedHashMap<>();
         files.forEach((file, crontab) ->
                 crontab.jobs().forEach((name, spec) -> all.put(file.isEmpty() ? name : file + "/" + name, spec)));
         return all;
     }
 
-    /** Whether a job that {@link #jobs} lacks was really removed. Otherwise its line or its file may only be wrong. */
-    boolean confirmsRemovalOf(String key) {
-        FollowedCrontab file = files.get(fileOf(key));
-        return directoryProblem.isEmpty() && (file == null || file.isComplete());
+    /** Whether each job that {@link #jobs} lacks was really removed. Otherwise its line or its file may only be wrong. */
+    boolean isComplete() {
+        return countJobs() <= CrontabParser.MAX_JOBS && files.values().stream().allMatch(FollowedCrontab::isComplete);
     }
 
-    /** Returns the key of the job whose pool this is; empty for a pool of something else. */
-    Optional<String> keyOf(String pool) {
-        if (directory.isEmpty()) {
-            return specs.jobOf(pool);
-        }
-        return specs.belowPrefix(pool)
-                .filter(key -> CrontabDirectory.isCrontabName(fileOf(key)) && JobNames.isValid(nameOf(key)));
+    /** Returns the name of a job in the cluster, which can't contain a slash. */
+    static String jobName(String key) {
+        String name = key.replace('/', ':');
+        String digest = name.length() > MAX_NAME ? "-" + Crontab.digest(key) : "";
+        return Ascii.truncate(name, MAX_NAME, digest);
     }
 
-    /** Stands for a job that was removed while this host didn't run it. */
-    JobSpec ofRemoved(String key) {
-        return (directory.isEmpty() ? specs : specs.forFile(fileOf(key))).ofRemoved(nameOf(key));
-    }
-
+    /** Returns the name of a job in its file. */
     static String nameOf(String key) {
         return key.substring(key.indexOf('/') + 1);
     }
 
-    private static String fileOf(String key) {
-        return key.substring(0, Math.max(0, key.indexOf('/')));
-    }
-
     List<HostProblem> problems() {
         List<HostProblem> all = new ArrayList<>(directoryProblem.stream().toList());
-        all.addAll(unusableNames.values());
+        if (countJobs() > CrontabParser.MAX_JOBS) {
+            all.add(unreadable(path + ": " + tooMany(countJobs()) + ". The last ones don't run"));
+        }
         files.values().forEach(file -> all.addAll(file.problems()));
         return all;
     }

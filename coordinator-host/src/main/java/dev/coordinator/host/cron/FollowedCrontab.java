@@ -3,8 +3,6 @@ package dev.coordinator.host.cron;
 import dev.coordinator.command.text.Formats;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.cron.JobSpecs.RunnableJobs;
-import dev.coordinator.host.run.RunLog;
-import dev.coordinator.host.run.SupervisedJob.JobSpec;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
 import java.util.List;
@@ -22,7 +20,7 @@ final class FollowedCrontab {
 
     private final CrontabFile file;
     private final JobSpecs specs;
-    private final RunLog log;
+    private final CronLog log;
 
     private Optional<RunnableJobs> current = Optional.empty();
     private List<HostProblem> problems = List.of();
@@ -41,7 +39,7 @@ final class FollowedCrontab {
         Crontab parse(String text, JobSpecs specs);
     }
 
-    FollowedCrontab(CrontabFile file, JobSpecs specs, RunLog log) {
+    FollowedCrontab(CrontabFile file, JobSpecs specs, CronLog log) {
         this.file = file;
         this.specs = specs;
         this.log = log;
@@ -112,8 +110,8 @@ final class FollowedCrontab {
         }
         if (isUsed && isNew) {
             current = Optional.of(read);
-            log.report("Read " + file + ": " + Formats.count(crontab.jobs().size(), "job") + " in the pools "
-                    + specs.pool("*") + ", fingerprint " + crontab.fingerprint() + ".");
+            log.report("Read " + file + ": " + Formats.count(crontab.jobs().size(), "job") + ", fingerprint "
+                    + crontab.fingerprint() + ".");
             crontab.ambiguousLines().forEach(line -> log.alert(SanitizedText.of(file + ": " + line) + "."));
             crontab.warnings().forEach(warning -> log.report(SanitizedText.of(file + ": " + warning) + "."));
         }

@@ -1,21 +1,14 @@
 package dev.coordinator.host.cron;
 
-import dev.coordinator.client.Member;
-import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.host.guard.Detachment;
 import dev.coordinator.host.guard.Login;
-import dev.coordinator.host.run.RunSettings;
-import dev.coordinator.host.run.SupervisedJob.JobSpec;
-import dev.coordinator.job.internal.CronLine;
-import dev.coordinator.job.internal.JobDefinition;
-import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.host.guard.ProcessSpec;
 import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.JobSource;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,14 +22,12 @@ import java.util.regex.Pattern;
 /**
  * Translation of the entries of a crontab into what the supervisor runs.
  *
- * @param host this instance in the pool of the hosts, whose name is the prefix of the jobs' pools
+ * @param file its name in a directory; empty for a crontab that is given as a file
  * @param accounts looks up a user; throws {@link IllegalArgumentException} if no job can run as that user
  * @param output receives the name of a job and a line of its output
  */
 record JobSpecs(
-        Member host,
-        Duration catchUp,
-        boolean repeatsInterrupted,
+        String file,
         Function<String, Account> accounts,
         BiConsumer<String, String> output,
         RunOptions options,
@@ -45,13 +36,14 @@ record JobSpecs(
     /**
      * Options of the command for all runs.
      *
-     * @param timeLimit of a job that has none of its own
+     * @param user of a job whose line names none
      * @param daemons of a job that has no declaration of its own
      * @param showsCommands whether the title of a job is its whole command
      */
     record RunOptions(
-            Optional<Duration> timeLimit,
+            JobOptions jobs,
             Daemons daemons,
+            Optional<String> user,
             int errorLines,
             boolean showsCommands,
             SystemVariables systemVariables) {}
@@ -59,32 +51,32 @@ record JobSpecs(
     private static final String DEFAULT_SHELL = "/bin/sh";
 
     /** Variables that identify a run. The crontab can't replace them. */
-    private static final Pattern RESERVED = Pattern.compile("COORDINATOR_(POOL|INSTANCE|EPOCH|REASON|DUE|CHECKPOINT)");
+    private static final Pattern RESERVED =
+            Pattern.compile("COORDINATOR_(POOL|INSTANCE|EPOCH|REASON|DUE|JOB|CHECKPOINT(_SCOPE)?)");
 
     /** The jobs of a crontab that this host can run, by name, and the crontab with the other lines rejected. */
     record RunnableJobs(Crontab crontab, Map<String, JobSpec> specs) {}
 
-    /** Returns the jobs of one file of a directory. Its pools begin with the name of the file. */
+    /** Returns the jobs of one file of a directory. */
     JobSpecs forFile(String name) {
-        return new JobSpecs(
-                host.inPool(pool(name)),
-                catchUp,
-                repeatsInterrupted,
-                accounts,
-                (job, line) -> output.accept(name + "/" + job, line),
-                options,
-                time);
+        return new JobSpecs(name, accounts, output, options, time);
     }
 
-    /** @param file where operators find the crontab */
-    RunnableJobs of(Crontab crontab, Path file) {
+    /** Returns the name in the cluster of the job that has this name in the file. */
+    String jobName(String name) {
+        return CrontabSet.jobName(file.isEmpty() ? name : file + "/" + name);
+    }
+
+    /** @param path where operators find the crontab */
+    RunnableJobs of(Crontab crontab, Path path) {
         Map<String, Account> known = new HashMap<>();
         Map<String, JobSpec> specs = new LinkedHashMap<>();
         Map<String, String> reasons = new HashMap<>();
         crontab.jobs().forEach((name, entry) -> {
             try {
-                Optional<Account> account = entry.user().map(user -> known.computeIfAbsent(user, accounts));
-                specs.put(name, of(name, entry, account, settings(entry, file)));
+                Optional<Account> account =
+                        entry.user().or(options::user).map(user -> known.computeIfAbsent(user, accounts));
+                specs.put(name, of(jobName(name), entry, account, path));
             } catch (IllegalArgumentException e) {
                 reasons.put(name, String.valueOf(e.getMessage()));
             }
@@ -99,7 +91,7 @@ record JobSpecs(
     }
 
     Optional<Duration> timeLimit(CrontabEntry entry) {
-        return entry.timeLimit().or(options::timeLimit);
+        return entry.timeLimit().or(options.jobs()::timeLimit);
     }
 
     Daemons daemons(CrontabEntry entry) {
@@ -111,28 +103,26 @@ record JobSpecs(
         return JobReportLimits.lastOf(file.toAbsolutePath().normalize().toString(), JobReportLimits.MAX_FILE);
     }
 
-    private RunSettings settings(CrontabEntry entry, Path file) {
-        JobSource source = JobSource.newBuilder()
-                .setTitle(title(entry))
-                .setFile(placeOf(file))
-                .setLine(entry.line())
-                .build();
-        return new RunSettings(source, timeLimit(entry), options.errorLines());
-    }
-
-    private JobSpec of(String name, CrontabEntry entry, Optional<Account> account, RunSettings settings) {
-        JobDefinition definition =
-                new JobDefinition(name, entry.schedule(), catchUp, repeatsInterrupted, entry.scheduleText());
+    private JobSpec of(String name, CrontabEntry entry, Optional<Account> account, Path path) {
         Login login = login(entry, account);
         boolean isOwnUser = account.filter(Account::isOther).isEmpty();
-        return new JobSpec(
-                JobAnnouncement.addTo(member(name), List.of(definition)),
-                definition,
+        ProcessSpec process = ProcessSpec.job(
                 List.of(login.variables().getOrDefault("SHELL", DEFAULT_SHELL), "-c", entry.command()),
-                login,
-                daemons(entry),
+                Map.of(),
                 new Detachment(entry.input(), line -> output.accept(name, line), isOwnUser),
-                settings,
+                login,
+                daemons(entry));
+        JobSource source = JobSource.newBuilder()
+                .setTitle(title(entry))
+                .setFile(placeOf(path))
+                .setLine(entry.line())
+                .build();
+        return new JobSpec(
+                options.jobs().define(name, entry.schedule(), entry.scheduleText()),
+                process,
+                source,
+                timeLimit(entry),
+                options.errorLines(),
                 LineNeeds.of(entry, account, accounts, System.getenv()));
     }
 
@@ -158,37 +148,5 @@ record JobSpecs(
 
     private static Optional<String> inherited(String variable) {
         return Optional.ofNullable(System.getenv(variable)).filter(value -> !value.isEmpty());
-    }
-
-    /** Stands for a job that has left the file while coordctl was not running. It only deletes the job's record. */
-    JobSpec ofRemoved(String name) {
-        return new JobSpec(
-                member(name),
-                new JobDefinition(name, CronLine.parse("@yearly", ZoneOffset.UTC), catchUp, false, ""),
-                List.of("false"),
-                new Login(Optional.empty(), Map.of(), "/", false),
-                Daemons.STOP,
-                new Detachment("", _ -> {}, false),
-                RunSettings.withTimeLimit(Optional.empty()),
-                List.of());
-    }
-
-    String pool(String name) {
-        return host.pool() + "/" + name;
-    }
-
-    /** Returns the name of the job whose pool this is; empty for a pool of something else. */
-    Optional<String> jobOf(String pool) {
-        return belowPrefix(pool).filter(JobNames::isValid);
-    }
-
-    /** Returns what follows the prefix and its slash; empty for a pool with another prefix. */
-    Optional<String> belowPrefix(String pool) {
-        String prefix = pool("");
-        return pool.startsWith(prefix) ? Optional.of(pool.substring(prefix.length())) : Optional.empty();
-    }
-
-    private Member member(String name) {
-        return host.inPool(pool(name));
     }
 }

@@ -1,8 +1,6 @@
 /**
- * {@code coordctl cron}: runs the jobs of a crontab, each on one host at a time.
- *
- * <p>{@link dev.coordinator.host.cron.CrontabParser} reads the file, and {@link dev.coordinator.host.cron.CronDaemon} keeps
- * one supervised job for each of its lines. Package {@code run} starts and stops the programs.
+ * The jobs of a crontab. {@link dev.coordinator.host.cron.CrontabParser} reads the file, and
+ * {@link dev.coordinator.host.cron.CrontabFollower} supplies its jobs while it changes. Package {@code run} starts and stops them.
  */
 @NullMarked
 package dev.coordinator.host.cron;

@@ -306,6 +306,11 @@ public final class GroupRunner implements SupervisedWork {
     }
 
     @Override
+    public synchronized boolean isRunning() {
+        return machine.phase() == GroupPhase.RUNNING;
+    }
+
+    @Override
     public Optional<String> runningJob() {
         return host.runningJob();
     }

@@ -113,8 +113,12 @@ public record ProcessSpec(
     }
 
     public ProcessSpec with(String variable, String value) {
+        return with(Map.of(variable, value));
+    }
+
+    public ProcessSpec with(Map<String, String> variables) {
         Map<String, String> more = new TreeMap<>(environment);
-        more.put(variable, value);
+        more.putAll(variables);
         return new ProcessSpec(command, more, stopSignal, input, detachment, login, daemons, service);
     }
 

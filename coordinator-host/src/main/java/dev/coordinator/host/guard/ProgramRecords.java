@@ -6,16 +6,22 @@ import dev.coordinator.host.state.SessionRecord;
 import dev.coordinator.host.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Writer of the file {@code .program} in a {@link StateDirectory}, by which the next incarnation finds the processes of this
  * one. For one thread.
  */
 public final class ProgramRecords {
+
+    /** Programs that find no mark of their own share the last one. Their guards leave it to coordctl to remove that. */
+    private static final int SHARED_MARK =
+            ProcessGroupRecord.markOffsets().max().orElseThrow();
 
     private final Path file;
 
@@ -31,15 +37,16 @@ public final class ProgramRecords {
 
     /** Records a guard before its program may start, and tells it to lock the file. */
     public void add(GuardedProcess program, GuardRequest request) throws IOException {
+        Set<Integer> taken = Set.copyOf(marks.values());
         int offset = ProcessGroupRecord.markOffsets()
-                .filter(candidate -> !marks.containsValue(candidate))
+                .filter(candidate -> !taken.contains(candidate))
                 .findFirst()
-                .orElseThrow(() -> new IOException("too many programs still live"));
+                .orElse(SHARED_MARK);
         ProcessGroupRecord.of(program.guardId()).write(file);
         ProcessGroupRecord.setMark(file, offset, true);
         marks.put(program, offset);
         notYetRecorded = Optional.of(program);
-        request.addLock(file, offset);
+        request.addLock(file, offset == SHARED_MARK ? 0 : offset);
     }
 
     /** Records the sessions that the guards have reported, and removes programs that have ended. */
@@ -74,7 +81,7 @@ public final class ProgramRecords {
             }
             if (marks.size() == 1) {
                 ProcessGroupRecord.clear(file);
-            } else {
+            } else if (Collections.frequency(marks.values(), mark.getValue()) == 1) {
                 ProcessGroupRecord.setMark(file, mark.getValue(), false);
             }
             marks.remove(mark.getKey());

@@ -28,6 +28,11 @@ public interface SupervisedWork {
     /** Notes that the guard may have reported something. Any thread may call it. */
     default void wake() {}
 
+    /** Whether it has started, and isn't being stopped. Only then do the jobs of its crontab start. */
+    default boolean isRunning() {
+        return true;
+    }
+
     /** Names a job of the work that is running now, such as the service of a timer. A planned stop waits for its end. */
     default Optional<String> runningJob() {
         return Optional.empty();

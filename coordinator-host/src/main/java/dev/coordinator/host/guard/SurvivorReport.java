@@ -5,7 +5,6 @@ import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.linux.ProcessTable.ProcessStat;
-import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,13 +84,6 @@ public final class SurvivorReport {
             return "it has survived KILL";
         }
         return "it has survived KILL, and may wait for a disk or a network file system";
-    }
-
-    public static HostProblem problem(String text) {
-        return HostProblem.newBuilder()
-                .setKind(HostProblemKind.HOST_PROBLEM_KIND_PROCESS_SURVIVES)
-                .setText(text)
-                .build();
     }
 
     private void publish() {

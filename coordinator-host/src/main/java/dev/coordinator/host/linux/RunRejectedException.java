@@ -3,7 +3,7 @@ package dev.coordinator.host.linux;
 import dev.coordinator.command.ExitStatus;
 
 /** Exception when the program can't be run; the message says why and what to do. */
-public sealed class RunRejectedException extends RuntimeException {
+public final class RunRejectedException extends RuntimeException {
 
     private final int status;
 
@@ -19,13 +19,5 @@ public sealed class RunRejectedException extends RuntimeException {
     /** Exit status of coordctl. */
     public int status() {
         return status;
-    }
-
-    /** A process of an earlier coordctl process still lives, so this host must not start the program. */
-    public static final class EarlierProgramLives extends RunRejectedException {
-
-        public EarlierProgramLives(String message) {
-            super(ExitStatus.PRECONDITION, message);
-        }
     }
 }

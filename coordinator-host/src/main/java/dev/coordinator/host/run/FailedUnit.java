@@ -18,6 +18,7 @@ import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.host.linux.InheritedProcessState;
 import dev.coordinator.host.linux.RunRejectedException;
 import dev.coordinator.host.linux.Signals;
+import dev.coordinator.host.startcheck.IdleListener;
 import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.v1.HostProblemKind;

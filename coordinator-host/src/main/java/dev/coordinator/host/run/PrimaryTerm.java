@@ -36,11 +36,8 @@ final class PrimaryTerm {
     /** Delay before another attempt to start what the host could not start. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** After a signal to exit, how long coordctl still waits for the cluster to confirm the record of its job. */
+    /** After a signal to exit, how long coordctl still waits for the cluster to receive its last report. */
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
-
-    /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
-    private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
 
     /** Longest wait for the cluster to receive a failed start. */
     private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
@@ -74,7 +71,7 @@ final class PrimaryTerm {
     private final Epoch epoch;
     private final TermProcesses processes;
     private final ProgramFiles files;
-    private boolean hasBegun;
+    private final Optional<TermRuns> runs;
     private boolean hasReleased;
     private boolean mustReportFailure;
 
@@ -105,32 +102,52 @@ final class PrimaryTerm {
         this.time = context.time();
         this.stopTimes = stopTimes;
         this.notices = new TermNotices(membership, epoch, alerts);
-        this.jobWait = new RunningJobWait(membership, epoch, runConfig::runningJob, reporter);
+        this.jobWait = new RunningJobWait(membership, epoch, this::runningJob, reporter);
         this.processes =
                 new TermProcesses(this, supervisor, context, files, new SurvivorReport(membership, alerts), daemons);
         this.membership = membership;
         this.epoch = epoch;
         this.files = files;
+        this.runs =
+                runConfig.jobs().map(jobs -> new TermRuns(jobs, runConfig, this, processes, membership, epoch, time));
+        runs.ifPresent(processes::tend);
     }
 
     /**
-     * Runs the program until the term ends, or until its job {@linkplain #isResting rests}.
+     * Runs the program and the jobs until the term ends.
      *
      * @return the exit status if the incarnation is to end
      */
     OptionalInt serve() {
-        beginOnce();
-        OptionalInt status =
-                runConfig.job().map(job -> job.serve(membership, epoch, this)).orElseGet(this::run);
-        if (!isResting()) {
-            end(status.isPresent());
+        begin();
+        runs.ifPresent(TermRuns::begin);
+        OptionalInt status = runConfig.program().map(this::run).orElseGet(this::runOnlyJobs);
+        processes.awaitEndOfRuns();
+        if (runs.isPresent() && isLast()) {
+            status = status.isPresent() ? status : runs.get().statusAtStop();
+            // The request to leave the pool carries no report.
+            await(() -> JobChannel.of(membership).isDelivered() || !membership.isPrimary());
         }
+        end(status.isPresent());
         return status;
     }
 
-    /** Whether the term continues, but has nothing to do until the next run of its job. */
-    boolean isResting() {
-        return runConfig.job().filter(ScheduledProgram::isResting).isPresent();
+    private OptionalInt runOnlyJobs() {
+        while (!mustStop(currentDeadlines())) {
+            processes.pause(TermProcesses.REST_INTERVAL);
+            signals.dropThoseForProgram(); // A command that is running has received them.
+        }
+        return OptionalInt.empty();
+    }
+
+    /** Names a job that is running now, of a schedule, a crontab or the work. */
+    Optional<String> runningJob() {
+        return runs.flatMap(TermRuns::runningJob).or(runConfig.work()::runningJob);
+    }
+
+    /** Lets the runs come to an end, because coordctl is to exit. */
+    void finishRuns() {
+        runs.ifPresent(TermRuns::finish);
     }
 
     /** Whether it has given up its lease, which must not be used again. */
@@ -142,15 +159,11 @@ final class PrimaryTerm {
         return stopReason.filter(StopReason::isPlanned).isPresent();
     }
 
-    void killBackground() {
-        processes.killBackground();
+    void close() {
+        processes.close();
     }
 
-    private void beginOnce() {
-        if (hasBegun) {
-            return;
-        }
-        hasBegun = true;
+    private void begin() {
         while (!runConfig.work().beginTerm()) {
             supervisor.pause(POLL_INTERVAL);
         }
@@ -163,12 +176,12 @@ final class PrimaryTerm {
     /** @param isLast whether the incarnation ends with it */
     private void end(boolean isLast) {
         String reason = stopReason.map(StopReason::name).orElse("");
-        String subject = runConfig.program().service().isPresent() ? "The service" : "The program";
-        String ended = runConfig.job().isPresent() ? "The schedule has stopped" : subject + " has ended";
+        String subject = runConfig.service().isPresent() ? "The service" : "The program";
+        String ended = runConfig.program().isEmpty() ? "The schedule has stopped" : subject + " has ended";
         jobWait.end();
         reporter.accept(ended + ", epoch " + epoch + ": " + (failure.isPresent() ? "it has failed" : reason) + ".");
         runConfig.onStandby().ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), reason)));
-        if (runConfig.job().isEmpty()) {
+        if (runConfig.program().isPresent()) {
             runConfig
                     .work()
                     .endTerm(failure.map(ProgramFailure::toString).or(runConfig.readiness()::unexplainedFailure));
@@ -177,10 +190,7 @@ final class PrimaryTerm {
             hasReleased = true;
             membership.releaseAfterFailure(epoch, cause);
         });
-        if (stopReason.equals(Optional.of(StopReason.RUN_FAILED))) {
-            hasReleased = true;
-            membership.release();
-        }
+
         if (runConfig.readiness().endTerm() || isUnguarded()) {
             reporter.accept("This host could not start the program, or its guard was killed; handing the lease over.");
             hasReleased = true;
@@ -192,8 +202,7 @@ final class PrimaryTerm {
 
     /** Runs the on-primary hook. The program is started whatever its result. */
     private void runOnPrimaryHook(ProcessSpec hook) {
-        Optional<GuardedProcess> ended =
-                keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()), NO_TIMEOUT);
+        Optional<GuardedProcess> ended = keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()));
         if (ended.isEmpty()) {
             return;
         }
@@ -214,12 +223,12 @@ final class PrimaryTerm {
     }
 
     /** Runs the program, and restarts it if configured. Returns the exit status if the incarnation is to end. */
-    private OptionalInt run() {
+    private OptionalInt run(ProcessSpec spec) {
         String cause = "GRANTED";
         while (true) {
             long started = uptimeClock.hundredths();
-            ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
-            Optional<GuardedProcess> ended = keepTrying(() -> runWatched(disguisedWork.inspect(program)), NO_TIMEOUT);
+            ProcessSpec program = spec.forLease(epoch.toString(), cause);
+            Optional<GuardedProcess> ended = keepTrying(() -> runWatched(disguisedWork.inspect(program)));
             ended.ifPresent(this::noteStart);
             // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
             boolean hasExitedByItself =
@@ -264,18 +273,6 @@ final class PrimaryTerm {
         }
     }
 
-    /** Ends the term if this host has a doubt and a standby has none. Call it after a run has failed. */
-    void handOverIfInDoubt() {
-        Optional<String> doubt = runConfig.readiness().doubt();
-        if (doubt.isPresent()
-                && stopReason.isEmpty()
-                && !membership.status().nextInLine().isEmpty()
-                && !JobChannel.of(membership).requests().requests().getNoStandbyWithoutDoubt()) {
-            alerts.accept("Handing the job over, because its run has failed, and " + doubt.get() + ".");
-            stopFor(StopReason.RUN_FAILED);
-        }
-    }
-
     private GuardedProcess runWatched(ProcessSpec program) throws IOException {
         try (FailureWatch watch = new FailureWatch(runConfig.work(), epoch, this::wake)) {
             failureWatch = Optional.of(watch);
@@ -285,45 +282,13 @@ final class PrimaryTerm {
         }
     }
 
-    /** Whether this instance may still start runs. */
-    boolean continues() {
-        signals.dropThoseForProgram();
-        return !mustStop(currentDeadlines());
-    }
-
-    /** Whether the lease moves as soon as no run is in progress or in the background. */
-    boolean awaitsEndOfRuns() {
-        return jobWait.isWaiting();
-    }
-
     /** Whether a signal is ending coordctl. */
-    boolean isLast() {
+    private boolean isLast() {
         return signals.isEnding();
     }
 
-    /** Pauses; an event ends the pause early. */
-    void rest(Duration longest) {
-        processes.pause(longest);
-    }
-
-    /**
-     * Runs the command under a guard until it exits. Returns empty if it was not started.
-     *
-     * @param onBackgroundEnd if work continues: receives, during a later call, whether that was cut off
-     */
-    Optional<ScheduledProgram.Exit> runCommand(ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
-        Optional<GuardedProcess> process = keepTrying(
-                () -> processes.runCommand(disguisedWork.inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
-        process.ifPresent(this::noteStart);
-        if (startFailure().isPresent()) {
-            stopFor(StopReason.UNGUARDED);
-        }
-        return process.map(
-                ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
-    }
-
     /** Why this host has failed to start the latest command; empty if it has not. */
-    Optional<String> startFailure() {
+    private Optional<String> startFailure() {
         return runConfig.readiness().failure();
     }
 
@@ -353,20 +318,8 @@ final class PrimaryTerm {
         return membership.primary().filter(known -> known.epoch().equals(epoch));
     }
 
-    private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
-        if (processes.isInBackground(ended)) {
-            return ScheduledProgram.Leftovers.CONTINUE;
-        }
-        return ended.wasBackgroundCutOff() ? ScheduledProgram.Leftovers.CUT_OFF : ScheduledProgram.Leftovers.NONE;
-    }
-
-    /** Waits until the runs in the background have stopped. Call it when this instance no longer continues. */
-    void awaitEndOfBackground() {
-        processes.awaitEndOfBackground();
-    }
-
     /** Waits for something that ends with the lease at the latest. Returns false if coordctl ends first. */
-    boolean await(BooleanSupplier isDone) {
+    private boolean await(BooleanSupplier isDone) {
         long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
         while (!isDone.getAsBoolean()) {
             if (signals.isEnding() && (signals.killsNow() || time.nanoTime() - end >= 0)) {
@@ -378,13 +331,13 @@ final class PrimaryTerm {
     }
 
     /**
-     * Runs one process. If this host can't start it, tries again for this time, or until the current lease
+     * Runs one process. If this host can't start it, tries again until the current lease
      * ends: a failure to start is not an exit of the program.
      *
      * @return empty if it had to stop before it was started, or could not be started
      */
-    private Optional<GuardedProcess> keepTrying(ProcessStart start, Duration longest) {
-        long lastTry = Math.min(currentDeadlines().stopAt(), uptimeClock.hundredths() + longest.toMillis() / 10);
+    private Optional<GuardedProcess> keepTrying(ProcessStart start) {
+        long lastTry = currentDeadlines().stopAt();
         while (!mustStop(currentDeadlines())) {
             try {
                 GuardedProcess ended = start.run();
@@ -466,7 +419,7 @@ final class PrimaryTerm {
         if (stopReason.isEmpty() && watch.failure().isPresent()) {
             failure = watch.failure();
             stopFor(StopReason.LIVENESS_FAILED);
-            String subject = runConfig.program().service().isPresent() ? "service" : "program";
+            String subject = runConfig.service().isPresent() ? "service" : "program";
             alerts.accept("Stopping the " + subject + ", because " + failure.orElseThrow() + ".");
         }
         if (stopReason.isPresent()) {

@@ -197,11 +197,7 @@ final class ProgramOptions {
 
     /** Whether an option is given that only fits a process that coordctl starts itself. */
     boolean describesProcess() {
-        return input
-                || signalScope != SignalScope.AUTO
-                || stopSignal != null
-                || restartsProgram()
-                || daemons() != Daemons.UNDECLARED;
+        return input || signalScope != SignalScope.AUTO || stopSignal != null || restartsProgram();
     }
 
     boolean restartsProgram() {

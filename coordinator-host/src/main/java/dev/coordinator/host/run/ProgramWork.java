@@ -9,14 +9,13 @@ import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.guard.SupervisedWork;
 import dev.coordinator.host.linux.Signals;
 import dev.coordinator.host.liveness.HangDetector;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.HostProblemKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -30,7 +29,7 @@ final class ProgramWork implements SupervisedWork {
 
     private final HangDetector detector;
     private final Optional<UnitRestarts> unit;
-    private final BiFunction<Duration, Runnable, Future<?>> timer;
+    private final Time time;
 
     private JobChannel channel = new JobChannel(_ -> {});
     private WorkReporter reporter = _ -> {};
@@ -45,14 +44,14 @@ final class ProgramWork implements SupervisedWork {
     private int lastStatus;
 
     /** @param unit present in a unit that {@code install} has created */
-    ProgramWork(HangDetector detector, Optional<UnitRestarts> unit, BiFunction<Duration, Runnable, Future<?>> timer) {
+    ProgramWork(HangDetector detector, Optional<UnitRestarts> unit, Time time) {
         this.detector = detector;
         this.unit = unit;
-        this.timer = timer;
+        this.time = time;
     }
 
-    static ProgramWork unwatched() {
-        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), (_, _) -> new CompletableFuture<>());
+    static ProgramWork unwatched(Time time) {
+        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time);
     }
 
     /** TERM and INT are requests to stop. systemd may send them to all processes, and the program may end first. */
@@ -88,7 +87,7 @@ final class ProgramWork implements SupervisedWork {
         if (crashesInARow == 0) {
             return watch;
         }
-        Future<?> recovery = timer.apply(RestartPolicy.STABLE_UPTIME, this::forgetCrashes);
+        Future<?> recovery = time.schedule(RestartPolicy.STABLE_UPTIME, this::forgetCrashes);
         return () -> {
             recovery.cancel(false);
             watch.close();

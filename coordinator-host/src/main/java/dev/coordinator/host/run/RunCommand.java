@@ -3,15 +3,16 @@ package dev.coordinator.host.run;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.Member;
-import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.command.AcceptOption;
 import dev.coordinator.command.CliCommand;
 import dev.coordinator.command.CommonOptions;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.MemberOptions;
 import dev.coordinator.command.Risk;
-import dev.coordinator.command.TzVariable;
 import dev.coordinator.command.UsageException;
+import dev.coordinator.host.cron.CrontabSource;
+import dev.coordinator.host.cron.JobSpec;
+import dev.coordinator.host.cron.JobSupply;
 import dev.coordinator.host.group.GroupRunner;
 import dev.coordinator.host.group.GroupRunner.GroupChecks;
 import dev.coordinator.host.group.ServiceOptions;
@@ -33,6 +34,7 @@ import dev.coordinator.host.liveness.HealthMode;
 import dev.coordinator.host.liveness.LivenessOptions;
 import dev.coordinator.host.notify.SurroundingUnit;
 import dev.coordinator.host.notify.UnitNotifier;
+import dev.coordinator.host.run.HostJobs.JobRole;
 import dev.coordinator.host.run.RunExecution.RunConfig;
 import dev.coordinator.host.service.HostCommands;
 import dev.coordinator.host.service.ManagedService;
@@ -47,8 +49,8 @@ import dev.coordinator.host.state.StateDirectory;
 import dev.coordinator.host.state.StateOptions;
 import dev.coordinator.host.state.StateRoots;
 import dev.coordinator.job.internal.JobDefinition;
-import dev.coordinator.time.Time;
 import dev.coordinator.v1.HostReport;
+import dev.coordinator.v1.JobSource;
 import dev.coordinator.v1.WorkKind;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,20 +160,17 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private final Supplier<StartChecker> startChecker = Suppliers.memoize(() -> new StartChecker(context.time()));
 
+    private final Supplier<Optional<CrontabSource>> crontab =
+            Suppliers.memoize(() -> scheduleOptions.crontab(context, pool, options.daemons(), log.get()));
+
     private Optional<UnitNotifier> unit = Optional.empty();
 
     private Optional<GuardedService> service = Optional.empty();
 
     private Optional<UnitRestarts> restarts = Optional.empty();
-    private Optional<Time> scheduleTime = Optional.empty();
 
     /** Whether the program or service was not there at the latest look. */
     private boolean lacksWork;
-
-    /** Replaces the time of the schedule only, so that a test can give it a wrong wall clock. */
-    void setScheduleTime(Time time) {
-        scheduleTime = Optional.of(time);
-    }
 
     @Override
     public Integer call() throws InterruptedException {
@@ -239,6 +238,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
             var _ = namedService(new SystemCommands(context.time()));
             accept.require(risks());
             var _ = setup(context.root(), job(), this::budget);
+            crontab.get().ifPresent(source -> source.check(List.of()));
         }
     }
 
@@ -257,10 +257,15 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         }
         if (named.isPresent()
                 && (options.describesProcess()
-                        || scheduleOptions.job(context::zone).isPresent()
+                        || (options.daemons() != Daemons.UNDECLARED && !scheduleOptions.hasCrontab())
+                        || scheduleOptions.job(context).isPresent()
                         || !resource.isEmpty())) {
             throw new UsageException("--schedule, --sign-for, --restart, --stop-signal, --signal-scope, --daemons and"
                     + " --stdin are for a program. They can't be used with a service or container.");
+        }
+        if (named.isEmpty() && scheduleOptions.hasCrontab()) {
+            throw new UsageException(
+                    "--crontab is for a service or container. Run a crontab alone with 'coordctl cron'.");
         }
         if (named.isEmpty() && options.healthMode() == HealthMode.PREFER) {
             throw new UsageException("--health-mode prefer is for a floating address, a service or a container."
@@ -291,8 +296,6 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         HostCommands commands = new SystemCommands(context.time());
         requireWork(commands);
         Optional<JobDefinition> job = job();
-        Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
-                .orElse(member);
         Supplier<StopBudgets> budget = Suppliers.memoize(this::budget);
         Path wanted = stateRoot();
         restarts = FailedUnit.isShippedUnit(context) ? Optional.of(UnitRestarts.begin(wanted)) : Optional.empty();
@@ -306,7 +309,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
             setup = setup(root, job, budget);
         }
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
-            return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
+            return new RunExecution(context, member, directory, setup.health(), setup.token(), this::report)
                     .execute(setup.config(), hostReport(), unit, log.get()::alert);
         }
     }
@@ -342,17 +345,14 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private Optional<JobDefinition> job() {
-        Optional<JobDefinition> job = scheduleOptions.job(context::zone);
+        Optional<JobDefinition> job = scheduleOptions.job(context);
         if (job.isPresent() && options.restartsProgram()) {
             throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
         }
         if (job.isPresent() && livenessOptions.isGiven()) {
             throw new UsageException("A liveness check can't be used with --schedule. Limit a run with --time-limit.");
         }
-        scheduleOptions
-                .zoneWarning(new TzVariable(context.environmentVariable("TZ")), context::zone)
-                .ifPresent(this::report);
-        scheduleOptions.cronZoneWarning(context.environmentVariable("CRON_TZ")).ifPresent(this::report);
+        scheduleOptions.zoneWarnings(context).forEach(this::report);
         return job;
     }
 
@@ -376,19 +376,14 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 log.get()::alert,
                 context.time());
         return new RunConfig(
-                program,
+                job.isPresent() ? Optional.empty() : Optional.of(program),
+                program.stopSignal(),
                 options.onPrimary(environment).map(hook -> hook.withDaemons(daemons())),
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
                 work(HangDetector.allOf(detectors), health, readiness),
-                job.map(definition -> new ScheduledProgram(
-                        new ScheduledProgram.JobVersion(
-                                definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),
-                        RunObjection.NONE,
-                        this::report,
-                        log.get()::alert,
-                        scheduleTime.orElseGet(context::time))),
+                jobs(job, program, environment, readiness),
                 readiness,
                 budget.get(),
                 guard,
@@ -398,6 +393,24 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                         options.signalScope(),
                         restarts,
                         jobPatience(job.isPresent() || service.isPresent())));
+    }
+
+    private Optional<HostJobs> jobs(
+            Optional<JobDefinition> job,
+            ProcessSpec program,
+            Map<String, String> environment,
+            StartReadiness readiness) {
+        JobRole role = job.isPresent() ? JobRole.PROGRAM : JobRole.GROUP_MEMBER;
+        return job.map(definition -> JobSupply.of(new JobSpec(
+                        definition,
+                        program,
+                        JobSource.getDefaultInstance(),
+                        scheduleOptions.timeLimit(),
+                        0,
+                        List.of())))
+                .or(() -> crontab.get().map(CrontabSource::followInGroup))
+                .map(supply -> new HostJobs(
+                        supply, role, environment, readiness, this::report, log.get()::alert, context.time()));
     }
 
     private Duration jobPatience(boolean mayHaveJob) {
@@ -422,7 +435,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private SupervisedWork work(HangDetector liveness, Optional<HealthChecker> health, StartReadiness readiness) {
         if (service.isEmpty()) {
-            return new ProgramWork(liveness, restarts, context.time()::schedule);
+            return new ProgramWork(liveness, restarts, context.time());
         }
         Optional<HealthChecker> preference = health.filter(check -> !check.isRequired());
         return GroupRunner.of(

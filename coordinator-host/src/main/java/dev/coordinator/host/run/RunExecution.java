@@ -33,7 +33,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -61,7 +60,7 @@ final class RunExecution {
     private final Optional<HealthChecker> healthChecker;
     private final Optional<TokenFileConfig> token;
     private final Consumer<String> reporter;
-    private volatile Member member;
+    private final Member member;
     private Optional<Membership> joined = Optional.empty();
 
     /** @param token resource and file of the signed fencing tokens; empty if none were requested */
@@ -90,7 +89,7 @@ final class RunExecution {
             throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
         Signals.handle(
-                runConfig.program().stopSignal(),
+                runConfig.stopSignal(),
                 signal -> {
                     supervisor.onSignal(signal);
                     unit.ifPresent(supervisor.isEnding() ? UnitNotifier::stopping : UnitNotifier::reloaded);
@@ -108,10 +107,14 @@ final class RunExecution {
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
             Membership membership = join(coordinator, incarnation, supervisor, host);
             guard.reportStandIn(membership, alerts);
-            StandbyMonitor standby = new StandbyMonitor(membership, incarnation, true);
+            StandbyMonitor standby = new StandbyMonitor(membership, incarnation);
             Runnable showRole = () -> unit.ifPresent(UnitNotifier::refresh);
             showRole.run();
-            try (Registration _ = MembershipChanges.of(membership).onNews(showRole)) {
+            try (Registration _ = MembershipChanges.of(membership).onNews(showRole);
+                    Registration _ = runConfig
+                            .jobs()
+                            .map(jobs -> jobs.declareTo(coordinator, membership, supervisor::wake))
+                            .orElse(() -> {})) {
                 int status = supervise(supervisor, membership, standby);
                 unit.ifPresent(UnitNotifier::stopping);
                 return status;
@@ -119,71 +122,8 @@ final class RunExecution {
         }
     }
 
-    /**
-     * Begins one of several incarnations of this process. The caller owns the connection and the signals.
-     *
-     * @return empty if a signal has ended it first
-     */
-    Optional<SteppedIncarnation> joinBesideOthers(Supervisor supervisor, RunConfig runConfig, Coordinator coordinator)
-            throws InterruptedException {
-        if (!mayBegin(supervisor, runConfig)) {
-            return Optional.empty();
-        }
-        Incarnation incarnation = directory.recordNewIncarnation();
-        return Optional.of(new SteppedIncarnation(
-                supervisor, join(coordinator, incarnation, supervisor, HostReport.getDefaultInstance()), incarnation));
-    }
-
-    /** Incarnation that has a thread only while it {@linkplain #advance advances}. */
-    final class SteppedIncarnation implements AutoCloseable {
-
-        private final Supervisor supervisor;
-        private final Membership membership;
-        private final StandbyMonitor monitor;
-        private final Registration changes;
-        private final Registration reports;
-
-        private SteppedIncarnation(Supervisor supervisor, Membership membership, Incarnation incarnation) {
-            this.supervisor = supervisor;
-            this.membership = membership;
-            this.monitor = new StandbyMonitor(membership, incarnation, false);
-            this.changes = membership.onPrimaryChange(_ -> supervisor.wake());
-            this.reports = supervisor.reportTo(membership);
-        }
-
-        Membership membership() {
-            return membership;
-        }
-
-        /** Whether the cluster has registered it since the latest step. */
-        boolean isNewlyRegistered() {
-            return !monitor.registered && membership.isRegistered();
-        }
-
-        /** Returns the exit status if it has ended. */
-        OptionalInt advance() {
-            return supervisor.advance(membership, monitor, programFiles(membership));
-        }
-
-        /** Leaves the pool. */
-        @Override
-        public void close() {
-            try (membership;
-                    changes;
-                    reports) {
-                forgetMembership();
-            }
-        }
-    }
-
-    /** Changes what the instance reports about itself. */
-    synchronized void update(Member changed) {
-        member = changed;
-        joined.ifPresent(membership -> membership.update(changed));
-    }
-
     private static String forcedWork(RunConfig runConfig) {
-        Optional<GuardedService> service = runConfig.program().service();
+        Optional<GuardedService> service = runConfig.service();
         boolean isForced = service.isPresent() && service.get().plan().gate().isForced();
         return isForced ? "; the service runs here without a lease, by force-start" : "";
     }
@@ -192,31 +132,16 @@ final class RunExecution {
         return joined.map(UnitStatusText::of).orElse(UnitStatusText.BEFORE_JOIN);
     }
 
-    synchronized boolean hasJoined() {
-        return joined.isPresent();
-    }
-
-    synchronized boolean isPrimaryWithoutStandby() {
-        return joined.filter(membership -> membership.isPrimary()
-                        && membership.status().nextInLine().isEmpty())
-                .isPresent();
-    }
-
     private synchronized Membership join(
             Coordinator coordinator, Incarnation incarnation, Supervisor supervisor, HostReport host) {
         joined = Optional.of(WorkReporter.join(coordinator, member, incarnation, supervisor, host));
         return joined.get();
     }
 
-    private synchronized void forgetMembership() {
-        joined = Optional.empty();
-    }
-
     private boolean mayBegin(Supervisor supervisor, RunConfig runConfig) throws InterruptedException {
         return directory.awaitEndOfEarlierPrograms(
                         runConfig.budgets().known().stop().plus(GUARD_TIMEOUT), supervisor::awaitEndingSignal, time)
                 && runConfig
-                        .program()
                         .service()
                         .map(service -> service.stopBeforeJoining(
                                 runConfig.guard().get(),
@@ -273,8 +198,7 @@ final class RunExecution {
         private boolean noticePrinted;
         private Optional<KnownPrimary> reportedPrimary = Optional.empty();
 
-        StandbyMonitor(Membership membership, Incarnation incarnation, boolean printsHint) {
-            this.noticePrinted = !printsHint;
+        StandbyMonitor(Membership membership, Incarnation incarnation) {
             this.membership = membership;
             this.incarnation = incarnation;
         }
@@ -366,29 +290,31 @@ final class RunExecution {
     /**
      * Configuration of an execution.
      *
+     * @param program runs all the time; empty: there are only jobs
+     * @param stopSignal also ends coordctl
      * @param onPrimary hook to run before the program is started, once per epoch
      * @param onStandby hook to run after the program has ended
      * @param hookTimeout for each of the two
-     * @param job starts the program at its due times; empty: the program runs all the time
+     * @param jobs of a schedule or a crontab
      * @param guard chosen at its first use, because wrong options must be rejected before any file is created
      */
     record RunConfig(
-            ProcessSpec program,
+            Optional<ProcessSpec> program,
+            Optional<String> stopSignal,
             Optional<ProcessSpec> onPrimary,
             Optional<ProcessSpec> onStandby,
             Duration hookTimeout,
             RestartPolicy restartPolicy,
             SupervisedWork work,
-            Optional<ScheduledProgram> job,
+            Optional<HostJobs> jobs,
             StartReadiness readiness,
             StopBudgets budgets,
             Supplier<ProgramGuard> guard,
             Path programLock,
             RunSurroundings surroundings) {
 
-        /** Names the job that is running now, of the schedule or of the work. */
-        Optional<String> runningJob() {
-            return job.flatMap(ScheduledProgram::runningJob).or(work::runningJob);
+        Optional<GuardedService> service() {
+            return program.flatMap(ProcessSpec::service);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.host.run;
 
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.MemberOptions;
+import dev.coordinator.host.cron.CronLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.time.Duration;
  * Log of a command that runs programs. Each line has a time stamp, unless it goes to the journal, which adds its own. A
  * log that is not read stops nothing: see {@link LogWriter}.
  */
-public final class RunLog implements AutoCloseable {
+public final class RunLog implements CronLog, AutoCloseable {
 
     /** How long a message waits to be written, so that it keeps its place among the lines of a program. */
     private static final Duration ORDER_TIMEOUT = Duration.ofMillis(100);
@@ -33,14 +34,14 @@ public final class RunLog implements AutoCloseable {
         this.errorIsJournal = isJournal(context, 2);
     }
 
-    /** Writes a message of coordctl to standard error, unless {@code --quiet} is given. */
+    @Override
     public void report(String text) {
         if (!context.isQuiet()) {
             alert(text);
         }
     }
 
-    /** Writes a message about something that has gone wrong to standard error, also with {@code --quiet}. */
+    @Override
     public void alert(String text) {
         output.flush(ORDER_TIMEOUT);
         messages.writeWithoutWaiting((errorIsJournal ? "" : timeStamp()) + "coordctl: " + text);
@@ -59,7 +60,7 @@ public final class RunLog implements AutoCloseable {
         messages.flush(CLOSE_TIMEOUT);
     }
 
-    /** Writes a line that a job has printed to standard output. */
+    @Override
     public void output(String job, String line) {
         output.write((outputIsJournal ? "" : timeStamp()) + job + ": " + line);
     }

@@ -12,7 +12,4 @@ import java.util.Optional;
  * @param jobPatience how long a running job may continue after a signal to exit
  */
 record RunSurroundings(
-        boolean stopsOnHangup, SignalScope signalScope, Optional<UnitRestarts> unit, Duration jobPatience) {
-
-    static final RunSurroundings PLAIN = new RunSurroundings(false, SignalScope.AUTO, Optional.empty(), Duration.ZERO);
-}
+        boolean stopsOnHangup, SignalScope signalScope, Optional<UnitRestarts> unit, Duration jobPatience) {}

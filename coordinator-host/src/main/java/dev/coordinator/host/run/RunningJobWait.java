@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Wait of one term for its running job, after the cluster has asked it to stop. It is the same for each planned move, and for
- * the job of a schedule or a timer. For one thread at a time.
+ * the job of a schedule, a crontab or a timer. For one thread at a time.
  *
  * <p>The listener's {@code onStandby} must not return before the term has ended, even if the move is cancelled: its return
  * would also confirm the next request to stop. So no further event arrives in this term, and this class asks the membership.
@@ -55,11 +55,12 @@ final class RunningJobWait {
     /** The response that cancels a move arrives a moment before the membership shows that. It doesn't end the wait. */
     private boolean isPermitted() {
         RunsAtStop order = JobChannel.of(membership).requests().requests().getRunsAtStop();
-        return order == RunsAtStop.RUNS_AT_STOP_FINISH || (order == RunsAtStop.RUNS_AT_STOP_UNSPECIFIED && isWaiting());
+        return order == RunsAtStop.RUNS_AT_STOP_FINISH
+                || (order == RunsAtStop.RUNS_AT_STOP_UNSPECIFIED && awaited.isPresent());
     }
 
-    boolean isWaiting() {
-        return awaited.isPresent();
+    static String describe(String job) {
+        return "The lease is to move. Waiting for the job " + job + " to finish.";
     }
 
     /** Call it when the term has ended. */
@@ -70,7 +71,7 @@ final class RunningJobWait {
     private void report(Optional<String> job) {
         if (!job.equals(awaited)) {
             awaited = job;
-            job.ifPresent(name -> reporter.accept("The lease is to move. Waiting for the job " + name + " to finish."));
+            job.ifPresent(name -> reporter.accept(describe(name)));
             WorkReporter.of(membership).update(report -> report.setAwaitedJob(job.orElse("")));
         }
     }

@@ -1,19 +1,28 @@
 package dev.coordinator.host.run;
 
+import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.CommonOptions;
-import dev.coordinator.command.TzVariable;
 import dev.coordinator.command.UsageException;
+import dev.coordinator.host.cron.CronLog;
+import dev.coordinator.host.cron.CrontabOptions;
+import dev.coordinator.host.cron.CrontabSource;
+import dev.coordinator.host.cron.CrontabSource.CrontabSettings;
+import dev.coordinator.host.cron.JobOptions;
+import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.job.internal.CronLine;
 import dev.coordinator.job.internal.JobDefinition;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options that run the program as a scheduled job. */
+/** Options of {@code run} that make its program a scheduled job, or give its group a crontab. */
 final class ScheduleOptions {
 
     @Option(
@@ -26,92 +35,94 @@ final class ScheduleOptions {
     private String schedule;
 
     @Option(
-            names = "--time-zone",
-            order = 36,
-            paramLabel = "ZONE",
-            description = "Time zone of the schedule, such as Europe/Berlin; the same for all instances. Default: "
-                    + "that of this host.")
-    @Nullable
-    private String zone;
-
-    @Option(
             names = "--job",
-            order = 37,
+            order = 35,
             paramLabel = "NAME",
             description = "Name under which the runs are recorded. Default: main.")
     @Nullable
     private String name;
 
     @Option(
-            names = "--catch-up",
-            order = 38,
-            paramLabel = "DURATION",
-            description = "How long after its due time a run may still start. Default: 24h.")
-    @Nullable
-    private Duration catchUp;
-
-    @Option(
-            names = "--repeat-interrupted",
-            order = 39,
-            description = "Start an interrupted run again, at most twice. Default: only report it.")
-    private boolean repeatsInterrupted;
-
-    @Option(
-            names = "--time-limit",
-            order = 39,
-            paramLabel = "DURATION",
+            names = "--crontab",
+            order = 36,
+            paramLabel = "FILE",
             description =
-                    "Stop a run after this time, with its work in the background. It counts as failed. Default: no limit.")
+                    "A crontab, or a directory of them, whose jobs run while the group does. Their failures never move it.")
     @Nullable
-    private Duration timeLimit;
+    private Path crontab;
+
+    @Option(
+            names = "--crontab-user",
+            order = 36,
+            paramLabel = "NAME",
+            description = "User of the jobs of the crontab. Default: that of coordctl.")
+    @Nullable
+    private String crontabUser;
+
+    @Mixin
+    private final JobOptions jobOptions = new JobOptions();
+
+    @Mixin
+    private final CrontabOptions crontabOptions = new CrontabOptions();
 
     Optional<Duration> timeLimit() {
-        return Optional.ofNullable(timeLimit);
+        return jobOptions.timeLimit();
+    }
+
+    boolean hasCrontab() {
+        return crontab != null;
     }
 
     /** Returns the job; empty without {@code --schedule}. */
-    Optional<JobDefinition> job(Supplier<ZoneId> hostZone) {
+    Optional<JobDefinition> job(CommandContext context) {
+        if (crontab == null && (crontabUser != null || crontabOptions.isGiven())) {
+            throw new UsageException("--crontab-user, --user-column, --seconds, --error-lines, --show-commands and"
+                    + " --tool-names need --crontab.");
+        }
         if (schedule == null) {
-            if (zone != null || name != null || catchUp != null || repeatsInterrupted) {
-                throw new UsageException("--time-zone, --job, --catch-up and --repeat-interrupted need --schedule.");
-            }
-            if (timeLimit != null) {
-                throw new UsageException("--time-limit needs --schedule.");
+            if (name != null || (jobOptions.isGiven() && crontab == null)) {
+                throw new UsageException(
+                        "--time-zone, --job, --catch-up, --repeat-interrupted and --time-limit need --schedule.");
             }
             return Optional.empty();
         }
-        timeLimit()
-                .ifPresent(limit -> CommonOptions.requireRange(
-                        "--time-limit", limit, RunSettings.MIN_TIME_LIMIT, RunSettings.MAX_TIME_LIMIT));
+        jobOptions.requireRanges();
         if (schedule.strip().matches("(CRON_)?TZ=.*")) {
             throw new UsageException("--schedule '" + schedule + "' is invalid: give the zone with --time-zone.");
         }
-        Duration window = Objects.requireNonNullElse(catchUp, JobDefinition.DEFAULT_CATCH_UP);
-        CommonOptions.requireRange("--catch-up", window, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
         String job = CommonOptions.requireValid(
                 "--job", () -> JobDefinition.checkName(Objects.requireNonNullElse(name, "main")));
-        ZoneId scheduleZone = zone == null ? hostZone.get() : CommonOptions.timeZone(zone);
+        ZoneId zone = jobOptions.zone(context);
         try {
-            return Optional.of(new JobDefinition(
-                    job, CronLine.parse(schedule, scheduleZone), window, repeatsInterrupted, schedule.strip()));
+            return Optional.of(jobOptions.define(job, CronLine.parse(schedule, zone), schedule.strip()));
         } catch (IllegalArgumentException e) {
             throw new UsageException("--schedule '" + schedule + "' is invalid: " + e.getMessage() + ".");
         }
     }
 
-    /** Returns a warning if the schedule would use a zone of the host whose rules aren't known. */
-    Optional<String> zoneWarning(TzVariable variable, Supplier<ZoneId> hostZone) {
-        return schedule != null && zone == null && variable.hasUnknownRules(hostZone.get())
-                ? Optional.of("TZ is '" + variable.value() + "', which names no known time zone. The schedule keeps"
-                        + " today's offset all year. Give --time-zone, such as Europe/Berlin.")
-                : Optional.empty();
+    /** Returns the crontab of the group; empty without {@code --crontab}. */
+    Optional<CrontabSource> crontab(CommandContext context, String pool, Daemons daemons, CronLog log) {
+        CrontabSettings settings = new CrontabSettings(
+                crontabOptions,
+                jobOptions,
+                daemons,
+                Optional.ofNullable(crontabUser),
+                FailedUnit.isShippedUnit(context));
+        return Optional.ofNullable(crontab).map(path -> new CrontabSource(context, path, pool, settings, log));
     }
 
-    /** Returns a warning if the variable CRON_TZ is set, and no option says which zone is meant. */
-    Optional<String> cronZoneWarning(String cronZone) {
-        return schedule != null && zone == null && !cronZone.isEmpty()
-                ? Optional.of("CRON_TZ is not used: the schedule follows the time zone of this host. Give --time-zone "
-                        + cronZone + " to change that.")
-                : Optional.empty();
+    /** Returns the warnings about the time zone of {@code --schedule}. */
+    List<String> zoneWarnings(CommandContext context) {
+        if (schedule == null || jobOptions.hasZone()) {
+            return List.of();
+        }
+        List<String> warnings =
+                new ArrayList<>(jobOptions.zoneWarning(context).stream().toList());
+        String cronZone = context.environmentVariable("CRON_TZ");
+        if (!cronZone.isEmpty()) {
+            warnings.add("CRON_TZ is not used: the schedule follows the time zone of this host. Give --time-zone "
+                    + cronZone + " to change that.");
+        }
+        return List.copyOf(warnings);
     }
 }

@@ -20,11 +20,6 @@ record StopReason(String name) {
     /** The host could not start the program while the lease lasted, or its guard was killed. */
     static final StopReason UNGUARDED = new StopReason("UNGUARDED");
 
-    /** A run has failed on a host with a doubt, and a standby has none. */
-    static final StopReason RUN_FAILED = new StopReason("RUN_FAILED");
-
-    static final StopReason JOB_REMOVED = new StopReason("JOB_REMOVED");
-
     static StopReason of(StandbyReason reason) {
         return new StopReason(reason.name());
     }

@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Supervisor that runs the program while the local lease is held. One thread at a time lets it {@link #advance}; other
+ * Supervisor that runs the program and the jobs while the local lease is held. One thread lets it {@link #supervise}; other
  * threads report events.
  *
  * <p>A lease that is still held is released only when no process of the program is alive: {@link #onStandby} waits for
@@ -61,7 +61,6 @@ final class Supervisor implements PrimaryListener {
     /** When the signal has arrived that waits for a running job. */
     private long signalNanos;
 
-    private Runnable onEvent = () -> {};
     private BooleanSupplier isMembershipCalm = () -> false;
     private Optional<DaemonReport> daemonReport = Optional.empty();
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
@@ -72,7 +71,7 @@ final class Supervisor implements PrimaryListener {
         this.runConfig = runConfig;
         this.time = time;
         this.signals = new ReceivedSignals(
-                runConfig.program().stopSignal(), runConfig.surroundings().stopsOnHangup());
+                runConfig.stopSignal(), runConfig.surroundings().stopsOnHangup());
         this.termContext = new PrimaryTerm.TermContext(
                 runConfig, signals, new DisguisedWork(reporter, time), new UptimeClock(time), reporter, alerts, time);
         this.reporter = reporter;
@@ -113,16 +112,23 @@ final class Supervisor implements PrimaryListener {
      */
     synchronized void onSignal(String name) {
         Duration patience = runConfig.surroundings().jobPatience();
-        Optional<String> job = currentTerm.isPresent() ? runConfig.runningJob() : Optional.empty();
+        Optional<String> job = runningJob();
         if (job.isPresent() && !patience.isZero() && signals.postpone(name)) {
             signalNanos = time.nanoTime();
-            runConfig.job().ifPresent(ScheduledProgram::finish);
+            currentTerm.ifPresent(PrimaryTerm::finishRuns);
             reporter.accept("Waiting up to " + DurationText.write(patience) + " for the job " + job.get()
                     + " to finish. Another signal stops it.");
         } else {
             signals.add(name);
         }
+        if (name.equals("HUP")) {
+            runConfig.jobs().ifPresent(HostJobs::reload);
+        }
         wake();
+    }
+
+    private Optional<String> runningJob() {
+        return currentTerm.flatMap(PrimaryTerm::runningJob);
     }
 
     /** Whether a signal is ending the incarnation. */
@@ -135,15 +141,6 @@ final class Supervisor implements PrimaryListener {
         return currentTerm.filter(PrimaryTerm::isInPlannedStop).isPresent();
     }
 
-    /** Ends the incarnation as TERM does, but only when its job has no run in progress or in the background. */
-    synchronized void finishRuns() {
-        runConfig.job().ifPresent(ScheduledProgram::finish);
-        if (currentTerm.isEmpty()) {
-            signals.end();
-        }
-        wake();
-    }
-
     /** Waits up to this time for a signal that ends the incarnation. Returns whether there was one. */
     synchronized boolean awaitEndingSignal(Duration timeout) {
         long end = time.nanoTime() + timeout.toNanos();
@@ -151,11 +148,6 @@ final class Supervisor implements PrimaryListener {
             pause(POLL_INTERVAL);
         }
         return signals.isEnding();
-    }
-
-    /** Sets what else {@link #wake} does, for a caller that has no thread between two calls of {@link #advance}. */
-    synchronized void onEvent(Runnable action) {
-        onEvent = action;
     }
 
     /**
@@ -178,7 +170,7 @@ final class Supervisor implements PrimaryListener {
         try (Registration _ = reportTo(membership)) {
             OptionalInt status = advance(membership, onIdle, files);
             while (status.isEmpty()) {
-                pause(timeToRest());
+                pause(awaitsLongerLease ? POLL_INTERVAL : idleTime().orElse(REST_INTERVAL));
                 status = advance(membership, onIdle, files);
             }
             successor.ifPresent(this::reportReplacement);
@@ -192,8 +184,8 @@ final class Supervisor implements PrimaryListener {
                         + " has replaced this one, because it has joined the pool with the same id. Give each its own id or pool.");
     }
 
-    /** Reports the state of this host through the membership, until the registration is closed. Call it before {@link #advance}. */
-    synchronized Registration reportTo(Membership membership) {
+    /** Reports the state of this host through the membership, until the registration is closed. */
+    private Registration reportTo(Membership membership) {
         daemonReport = Optional.of(new DaemonReport(membership, reporter, alerts, time));
         Registration checks = runConfig.readiness().reportTo(membership);
         Registration work = runConfig.work().reportTo(membership);
@@ -204,13 +196,14 @@ final class Supervisor implements PrimaryListener {
     }
 
     /**
-     * Does all that is to be done now. It returns on a standby, and between the runs of a job.
+     * Does all that is to be done now. As the primary, that is a whole term.
      *
      * @return the exit status if the incarnation has ended
      */
-    synchronized OptionalInt advance(Membership membership, Runnable onIdle, ProgramFiles files) {
+    private OptionalInt advance(Membership membership, Runnable onIdle, ProgramFiles files) {
         daemonReport.ifPresent(DaemonReport::refresh);
-        if (currentTerm.isEmpty() && !hasEnded(membership)) {
+        runConfig.jobs().ifPresent(HostJobs::takeBackAll);
+        if (!hasEnded()) {
             if (rejection.isPresent()) {
                 throw MemberOptions.rejection(rejection.get());
             }
@@ -218,20 +211,20 @@ final class Supervisor implements PrimaryListener {
             beginTermIfPossible(membership, files);
         }
         OptionalInt status = currentTerm.map(this::serve).orElse(OptionalInt.empty());
-        if (status.isPresent() || currentTerm.isPresent()) {
+        if (status.isPresent()) {
             return status;
         }
         signals.dropThoseForProgram();
-        if (signals.hasPostponed() || hasFinishedRuns()) {
+        if (signals.hasPostponed()) {
             signals.end();
         }
-        return hasEnded(membership)
+        return hasEnded()
                 ? OptionalInt.of(isSuperseded() ? ExitStatus.SUPERSEDED.code() : signalExitStatus())
                 : OptionalInt.empty();
     }
 
-    private boolean hasEnded(Membership membership) {
-        return signals.isEnding() || isSuperseded() || isJobGone(membership);
+    private boolean hasEnded() {
+        return signals.isEnding() || isSuperseded();
     }
 
     private void beginTermIfPossible(Membership membership, ProgramFiles files) {
@@ -252,29 +245,13 @@ final class Supervisor implements PrimaryListener {
         }
     }
 
-    /** Whether it has a lease that it can't use yet, and so must {@link #advance} again very soon. */
-    synchronized boolean awaitsLongerLease() {
-        return currentTerm.isEmpty() && awaitsLongerLease;
-    }
-
-    private Duration timeToRest() {
-        if (currentTerm.isPresent() && runConfig.job().isPresent()) {
-            return runConfig.job().get().untilNextSecond();
-        }
-        return awaitsLongerLease ? POLL_INTERVAL : idleTime().orElse(REST_INTERVAL);
-    }
-
     /** How long it may rest, unless it must poll: for a job, for the end of a job that a stop waits for, or for a daemon. */
     Optional<Duration> idleTime() {
         boolean awaitsJob = signals.hasPostponed() || (currentTerm.isPresent() && !grantedEpoch.equals(served));
-        boolean mustPoll = runConfig.job().isPresent()
+        boolean mustPoll = (runConfig.jobs().isPresent() && currentTerm.isPresent())
                 || awaitsJob
                 || daemonReport.filter(DaemonReport::hasDaemons).isPresent();
         return !mustPoll && isMembershipCalm.getAsBoolean() ? Optional.of(IDLE_INTERVAL) : Optional.empty();
-    }
-
-    private boolean isJobGone(Membership membership) {
-        return runConfig.job().filter(job -> job.mayLeave(membership)).isPresent();
     }
 
     /** Exit status as if the signal had ended this process. */
@@ -282,23 +259,20 @@ final class Supervisor implements PrimaryListener {
         return signals.exitStatus();
     }
 
-    /** Runs the program until the term ends, or until its job can rest. */
     private OptionalInt serve(PrimaryTerm term) {
-        boolean rests = false;
+        OptionalInt status;
         try {
-            OptionalInt status = term.serve();
-            rests = term.isResting();
-            return status;
+            status = term.serve();
         } finally {
-            if (!rests) {
-                leave(term);
-            }
+            leave(term);
         }
+        term.awaitLastReport();
+        return status;
     }
 
     private void leave(PrimaryTerm term) {
         try {
-            term.killBackground();
+            term.close();
         } finally {
             if (term.hasReleased()) {
                 released = served;
@@ -307,7 +281,6 @@ final class Supervisor implements PrimaryListener {
             leaseDurations = new LeaseDurationEstimate();
             wake();
         }
-        term.awaitLastReport();
     }
 
     /** Reduces the stop time if even a newly renewed lease is too short for the wanted one. */
@@ -318,7 +291,7 @@ final class Supervisor implements PrimaryListener {
                 .map(wanted::fittedTo)
                 .orElse(wanted);
         // A service may have a limit of many minutes, which says nothing about its needs.
-        Duration needed = runConfig.program().service().isPresent()
+        Duration needed = runConfig.service().isPresent()
                 ? Comparators.min(wanted.stop(), StopTimeBudget.DEFAULT)
                 : wanted.stop();
         if (budget.fitsInto(lease.remaining()) && budget.stop().compareTo(needed) < 0) {
@@ -343,30 +316,22 @@ final class Supervisor implements PrimaryListener {
         if (membership.status().role() == MemberRole.SUPERSEDED) {
             return Optional.of(StopReason.of(StandbyReason.SUPERSEDED));
         }
-        if (hasFinishedRuns() || isPostponedSignalDue()) {
+        if (isPostponedSignalDue()) {
             signals.end();
         }
         if (signals.isEnding()) {
             return Optional.of(StopReason.of(StandbyReason.CLOSED));
         }
         if (grantedEpoch.filter(epoch::equals).isEmpty()) {
-            // A schedule can't rest without events. So after a cancelled move, it continues in a new term.
-            boolean wouldRest = runConfig.job().filter(job -> !job.isBusy()).isPresent();
-            return jobWait.reasonToStop(standbyReason)
-                    .or(() -> wouldRest ? Optional.of(standbyReason) : Optional.empty())
-                    .map(StopReason::of);
+            return jobWait.reasonToStop(standbyReason).map(StopReason::of);
         }
-        return isJobGone(membership) ? Optional.of(StopReason.JOB_REMOVED) : Optional.empty();
-    }
-
-    private boolean hasFinishedRuns() {
-        return runConfig.job().filter(ScheduledProgram::hasFinished).isPresent();
+        return Optional.empty();
     }
 
     private boolean isPostponedSignalDue() {
         Duration patience = runConfig.surroundings().jobPatience();
         return signals.hasPostponed()
-                && (runConfig.runningJob().isEmpty() || time.since(signalNanos).compareTo(patience) >= 0);
+                && (runningJob().isEmpty() || time.since(signalNanos).compareTo(patience) >= 0);
     }
 
     boolean isSuperseded() {
@@ -380,7 +345,6 @@ final class Supervisor implements PrimaryListener {
     /** Ends the current pause. */
     synchronized void wake() {
         notifyAll();
-        onEvent.run();
     }
 
     /** Waits, and releases the monitor so that other threads can report events. */

@@ -18,16 +18,13 @@ import dev.coordinator.host.run.PrimaryTerm.TermContext;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The processes of one epoch as primary: the program or hook in the foreground, and earlier runs of a job that still work in
- * the background. Each has its own guard. All methods run under the monitor of the {@link Supervisor}.
+ * The processes of one epoch as primary: the program or hook in the foreground, and the {@link TermRuns} beside it.
+ * Each has its own guard. All methods run under the monitor of the {@link Supervisor}.
  *
  * <p>No method returns a process as ended while its work lives, however long that takes. So the lease is
  * never released before the work has ended.
@@ -49,9 +46,6 @@ final class TermProcesses {
     /** After a success, what is left may end without a signal, as the {@code tee} of a script does. */
     private static final Duration LEFTOVER_GRACE = Duration.ofSeconds(1);
 
-    /** @param onEnd receives whether the work was cut off */
-    private record BackgroundRun(GuardedProcess process, BooleanSupplier mustStop, Consumer<Boolean> onEnd) {}
-
     private final PrimaryTerm term;
     private final Supervisor supervisor;
     private final ReceivedSignals signals;
@@ -63,7 +57,7 @@ final class TermProcesses {
     private final SurvivorReport survivors;
     private final UptimeClock uptimeClock;
     private final Time time;
-    private final List<BackgroundRun> background = new ArrayList<>();
+    private Optional<TermRuns> runs = Optional.empty();
 
     private Optional<GuardedProcess> foreground = Optional.empty();
     private Optional<Registration> providedFiles = Optional.empty();
@@ -116,37 +110,13 @@ final class TermProcesses {
         }
     }
 
-    /**
-     * Runs the command of a job until it exits. What it leaves behind continues in the background, unless the command
-     * was cut off.
-     *
-     * @param onBackgroundEnd called later, if the process {@linkplain #isInBackground is in the background}
-     * @throws IOException if this host can't start it now
-     */
-    GuardedProcess runCommand(ProcessSpec spec, ActiveRun run, Consumer<Boolean> onBackgroundEnd) throws IOException {
-        return run(spec, process -> {
-            follow(
-                    process,
-                    () -> run.mustStop()
-                            ? Duration.ZERO
-                            : max(POLL_INTERVAL, run.remainingTime().orElse(Duration.ofDays(1))));
-            if (process.killDeadline().isEmpty() && !process.isPastDeadline() && process.hasLiveProcess()) {
-                background.add(new BackgroundRun(process, run::mustStop, onBackgroundEnd));
-            } else {
-                finish(process);
-            }
-        });
-    }
-
-    boolean isInBackground(GuardedProcess process) {
-        return background.stream().anyMatch(run -> run.process().equals(process));
+    /** Looks after these runs around each pause. */
+    void tend(TermRuns termRuns) {
+        runs = Optional.of(termRuns);
     }
 
     private GuardedProcess run(ProcessSpec spec, Consumer<GuardedProcess> supervision) throws IOException {
         try {
-            if (providedFiles.isEmpty()) {
-                providedFiles = Optional.of(files.provide());
-            }
             GuardedProcess process = start(spec);
             foreground = Optional.of(process);
             try {
@@ -163,7 +133,11 @@ final class TermProcesses {
         }
     }
 
-    private GuardedProcess start(ProcessSpec spec) throws IOException {
+    /** @throws IOException if this host can't start it now */
+    GuardedProcess start(ProcessSpec spec) throws IOException {
+        if (providedFiles.isEmpty()) {
+            providedFiles = Optional.of(files.provide());
+        }
         GuardRequest request = spec.service().isPresent()
                 ? spec.service().get().prepare(guard, spec.environment(), term.stopTime())
                 : new GuardRequest(spec, term.stopTime());
@@ -187,13 +161,10 @@ final class TermProcesses {
                 Duration left = remaining.get();
                 if (mayContinue(process, !left.isPositive())) {
                     forwardSignals(process);
-                    Duration untilStop = process.guardedTime();
-                    alarm.ringIn(untilStop);
-                    // Until the program has started, it is the guard that acts.
-                    pause(process.hasStarted() ? pauseBefore(min(untilStop, left)) : POLL_INTERVAL.multipliedBy(4));
+                    alarm.ringIn(process.guardedTime());
+                    pause(process.hasStarted() ? min(pauseFor(process), pauseBefore(left)) : pauseFor(process));
                 } else {
-                    continueStop(process);
-                    pauseWhileStopping();
+                    pause(continueStop(process));
                 }
             }
         }
@@ -212,7 +183,13 @@ final class TermProcesses {
         return true;
     }
 
-    private void forwardSignals(GuardedProcess process) {
+    /** Returns how long a process that may continue can do without its next deadlines. */
+    Duration pauseFor(GuardedProcess process) {
+        // Until the program has started, it is the guard that acts.
+        return process.hasStarted() ? pauseBefore(process.guardedTime()) : POLL_INTERVAL.multipliedBy(4);
+    }
+
+    void forwardSignals(GuardedProcess process) {
         if (process.hasStarted()) {
             for (Optional<String> signal = signals.nextForProgram();
                     signal.isPresent();
@@ -234,8 +211,8 @@ final class TermProcesses {
         return max(POLL_INTERVAL, pause);
     }
 
-    /** Begins to stop a process, or takes the next step. */
-    private void continueStop(GuardedProcess process) {
+    /** Begins to stop a process, or takes the next step. Returns the time until the one after that. */
+    Duration continueStop(GuardedProcess process) {
         long now = uptimeClock.hundredths();
         long wanted = signals.killsNow() ? now : term.wantedKill(now);
         long kill = process.stop(signals.usualEnding(), now, wanted, term.currentDeadlines());
@@ -245,18 +222,14 @@ final class TermProcesses {
         if (now > kill + SURVIVOR_DELAY) {
             survivors.add(process);
         }
-    }
-
-    private void pauseWhileStopping() {
-        pause(survivors.isEmpty() ? POLL_INTERVAL : REST_INTERVAL);
+        return survivors.isEmpty() ? POLL_INTERVAL : REST_INTERVAL;
     }
 
     /** Stops what the first process has left behind, and waits until nothing of it lives. */
     private void finish(GuardedProcess process) {
         boolean wasAskedToStop = process.killDeadline().isPresent();
         while (process.hasLiveProcess()) {
-            continueStop(process);
-            pauseWhileStopping();
+            pause(continueStop(process));
         }
         if (process.isUnguarded()) {
             term.stopFor(StopReason.UNGUARDED);
@@ -266,61 +239,43 @@ final class TermProcesses {
         forget(process);
     }
 
-    private void forget(GuardedProcess ended) {
+    void forget(GuardedProcess ended) {
         ended.awaitLastOutput();
         survivors.remove(ended);
         ended.describeKill().ifPresent(term::noteKill);
     }
 
-    /** Pauses, and looks after the runs in the background before and afterwards. */
+    /** Pauses, and looks after the runs before and afterwards. */
     void pause(Duration longest) {
-        int runs = background.size();
-        Duration limit = tendBackground();
-        if (background.size() == runs) {
+        Duration limit = tendRuns();
+        if (!limit.isZero()) {
             supervisor.pause(min(longest, limit));
-            tendBackground();
+            tendRuns();
         }
     }
 
-    /** Returns how long the runs can do without the next call. */
-    private Duration tendBackground() {
-        Duration limit = supervisor.idleTime().orElse(REST_INTERVAL);
-        for (BackgroundRun run : List.copyOf(background)) {
-            GuardedProcess process = run.process();
-            if (!process.hasLiveProcess()) {
-                background.remove(run);
-                forget(process);
-                run.onEnd().accept(process.wasBackgroundCutOff());
-            } else if (mayContinue(process, run.mustStop().getAsBoolean())) {
-                limit = min(limit, pauseBefore(process.guardedTime()));
-            } else {
-                continueStop(process);
-                limit = min(limit, survivors.isEmpty() ? POLL_INTERVAL : REST_INTERVAL);
-            }
-        }
+    private Duration tendRuns() {
+        Duration limit = runs.map(TermRuns::tend).or(supervisor::idleTime).orElse(REST_INTERVAL);
         updateFiles();
         return limit;
     }
 
-    /** Waits until the runs in the background have ended. Call it when they must stop. */
-    void awaitEndOfBackground() {
-        while (!background.isEmpty()) {
+    /** Waits until the runs have ended. Call it when they must stop. */
+    void awaitEndOfRuns() {
+        while (runs.flatMap(TermRuns::runningJob).isPresent()) {
             pause(REST_INTERVAL);
         }
     }
 
-    /**
-     * Kills the runs in the background after an internal error, which releases the lease. No process may be alive then.
-     */
-    void killBackground() {
-        while (!background.isEmpty()) {
-            kill(background.removeFirst().process());
-        }
+    /** Call it when the term has ended, also by an internal error. */
+    void close() {
+        runs.ifPresent(TermRuns::close);
+        runs = Optional.empty();
         updateFiles();
     }
 
     /** Kills the process and waits for its end, whatever the state of clock and lease. */
-    private void kill(GuardedProcess process) {
+    void kill(GuardedProcess process) {
         process.kill();
         while (process.hasLiveProcess()) {
             supervisor.pause(POLL_INTERVAL);
@@ -331,7 +286,7 @@ final class TermProcesses {
     /** Records the processes for the next incarnation, and removes the program's files when no process needs them. */
     private void updateFiles() {
         records.update();
-        if (foreground.isEmpty() && background.isEmpty()) {
+        if (foreground.isEmpty() && runs.filter(TermRuns::hasProcesses).isEmpty()) {
             providedFiles.ifPresent(Registration::close);
             providedFiles = Optional.empty();
         }

@@ -1,11 +1,12 @@
 package dev.coordinator.host.run;
 
 import dev.coordinator.command.CommonOptions;
+import dev.coordinator.host.cron.JobOptions;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
 /** The option {@code --wait-for-jobs} of {@code run} and {@code cron}. */
-public final class WaitForJobsOption {
+final class WaitForJobsOption {
 
     @Option(
             names = "--wait-for-jobs",
@@ -16,8 +17,8 @@ public final class WaitForJobsOption {
     private Duration patience = Duration.ofMinutes(10);
 
     /** Returns the time, after it has checked its range. */
-    public Duration patience() {
-        CommonOptions.requireRange("--wait-for-jobs", patience, Duration.ZERO, RunSettings.MAX_TIME_LIMIT);
+    Duration patience() {
+        CommonOptions.requireRange("--wait-for-jobs", patience, Duration.ZERO, JobOptions.MAX_TIME_LIMIT);
         return patience;
     }
 }

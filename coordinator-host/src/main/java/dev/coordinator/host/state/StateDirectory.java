@@ -238,17 +238,8 @@ public final class StateDirectory implements AutoCloseable {
         return programLock;
     }
 
-    public Path jobNamingFile() {
-        return sibling(".names");
-    }
-
     public Path checkpointDirectory() {
         return sibling(".checkpoints");
-    }
-
-    /** Whether no earlier incarnation on this host is known. */
-    public boolean isNew() {
-        return incarnations.isEmpty();
     }
 
     /**
@@ -285,14 +276,6 @@ public final class StateDirectory implements AutoCloseable {
             throw new IOException(root() + " was replaced by another user");
         }
         PrivateFiles.createFolder(directory());
-    }
-
-    /** Removes the files of an instance that will not run again. */
-    public void deleteFiles() throws IOException {
-        for (Path file : List.of(state, programLock, sibling(".lock"))) {
-            Files.deleteIfExists(file);
-        }
-        var _ = directory().toFile().delete(); // It stays if another instance has files there.
     }
 
     /** Returns the pools of which this instance has recorded an incarnation below the root. */
@@ -375,7 +358,8 @@ public final class StateDirectory implements AutoCloseable {
         List<Long> living = recordedProcesses();
         if (!living.isEmpty()
                 || record.filter(ProcessGroupRecord::isOfOtherContainer).isPresent()) {
-            throw new RunRejectedException.EarlierProgramLives(
+            throw new RunRejectedException(
+                    ExitStatus.PRECONDITION,
                     "An earlier program of " + instance + " of " + pool + " is still alive on this host: "
                             + (living.isEmpty()
                                     ? "it has " + programLock + " open in another container"

@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,7 +29,6 @@ import java.util.stream.Stream;
  */
 public record StateRoots(List<Path> temporaryDirectories, Predicate<Path> allowsPrograms) {
 
-    private static final Pattern SUBSTITUTE = Pattern.compile("coordctl-\\d+(-for-\\p{XDigit}{16})");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     public StateRoots(List<Path> temporaryDirectories) {
@@ -101,16 +98,6 @@ public record StateRoots(List<Path> temporaryDirectories, Predicate<Path> allows
         List<RootCandidate> candidates = new ArrayList<>(List.of(() -> wanted));
         temporaryDirectories.forEach(shared -> candidates.add(() -> privateRootIn(shared, "")));
         return candidates;
-    }
-
-    /** Creates a substitute again if a cleaner has removed it, and checks that no other user has taken its name. */
-    public void restoreIfSubstitute(Path root) throws IOException {
-        Matcher name = SUBSTITUTE.matcher(String.valueOf(root.getFileName()));
-        for (Path shared : temporaryDirectories) {
-            if (shared.equals(root.getParent()) && name.matches()) {
-                var _ = privateRootIn(shared, name.group(1));
-            }
-        }
     }
 
     /** The command for checkpoints is a script in the state directory, and Docker mounts /dev/shm with noexec. */

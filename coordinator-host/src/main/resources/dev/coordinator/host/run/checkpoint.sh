@@ -10,6 +10,9 @@ export -n BASHOPTS SHELLOPTS
 LC_ALL=C PATH=/usr/bin:/bin${PATH:+:$PATH}
 set -u
 directory=${0%/*}
+# The jobs of a crontab share a pool. The names of each begin with its scope, which it doesn't see.
+scope=
+[[ ${COORDINATOR_CHECKPOINT_SCOPE:-} != "$0:"* ]] || scope=${COORDINATOR_CHECKPOINT_SCOPE#"$0:"}
 
 fail() { # STATUS MESSAGE
   echo "checkpoint: $2" >&2
@@ -31,19 +34,28 @@ write() { # NAME VALUE...
 }
 
 main() { # ARGUMENT...
-  local line may_be_old coordctl
+  local line may_be_old coordctl pairs=()
   { exec 3<"$directory/values" && read -r coordctl may_be_old <&3; } 2>/dev/null || fail 1 "NOT_PRIMARY: there are no checkpoints"
   case ${1:-}:$# in
     get:2)
       while IFS= read -r line <&3; do
-        [[ $line != "$2 "* ]] || printf '%b\n' "${line#* }"
+        [[ $line != "$scope$2 "* ]] || printf '%b\n' "${line#* }"
       done
       ;;
-    list:1) cat <&3 ;;
+    list:1)
+      while IFS= read -r line <&3; do
+        [[ $line != "$scope"* ]] || printf '%s\n' "${line#"$scope"}"
+      done
+      ;;
     may-be-old:1) echo "$may_be_old" ;;
     set:*)
       (($# >= 3 && $# % 2)) || fail 2 "usage: set NAME VALUE [NAME VALUE]..."
-      write "${@:2}"
+      shift
+      while (($#)); do
+        pairs+=("$scope$1" "$2")
+        shift 2
+      done
+      write "${pairs[@]}"
       ;;
     *) fail 2 "usage: get NAME | set NAME VALUE [NAME VALUE]... | list | may-be-old" ;;
   esac

@@ -24,6 +24,7 @@ final class CommandTitleTest {
             sleep $((RANDOM / 100)); flock -w 5 /tmp/a.lock nice -n 19 timeout 5m /opt/dump.sh => dump.sh
             su - www -s /bin/sh -c 'wp --path=/srv cron event run' => wp cron event
             sudo -u postgres vacuumdb --all => vacuumdb
+            docker compose exec -T db pg_dump shop | gzip >dump.gz => docker compose exec
             runuser -u app -- npm run cleanup => npm run cleanup
             python3 -m shop.tasks hunter2 => shop.tasks
             PGPASSWORD='a hunter2' pg_dump shop => pg_dump

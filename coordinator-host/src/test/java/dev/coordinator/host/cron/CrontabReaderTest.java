@@ -3,23 +3,16 @@ package dev.coordinator.host.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.client.Member;
 import dev.coordinator.host.cron.CrontabParser.Dialect;
 import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.testing.ManualTime;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,16 +21,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CrontabReaderTest {
 
     private static final Dialect DIALECT = new Dialect(false, false, ZoneOffset.UTC);
-    private static final Member HOST = Member.of("cron/app", "a");
+
     private static final JobSpecs SPECS = new JobSpecs(
-            HOST,
-            Duration.ofHours(1),
-            false,
+            "",
             user -> new Account(user, "1", "1", "/", false),
             (name, line) -> {},
             new JobSpecs.RunOptions(
-                    Optional.empty(),
+                    new JobOptions(),
                     Daemons.UNDECLARED,
+                    Optional.empty(),
                     0,
                     false,
                     new SystemVariables(Path.of("/nonexistent"), name -> false)),
@@ -48,70 +40,50 @@ final class CrontabReaderTest {
     private static final String DUMP = "PGPASSWORD='hunter2' pg_dump";
 
     private final Set<String> inCluster = new HashSet<>();
-    private final List<String> onHost = new ArrayList<>();
-    private final List<String> alerts = new ArrayList<>();
+    private final Set<String> onHost = new HashSet<>();
 
-    private CrontabReader.Records records = prefix -> Optional.of(inCluster);
-    private JobNaming naming = new JobNaming(Optional.empty(), true, uses -> {});
-    private final CrontabReader reader = newReader();
+    private Supplier<Optional<Set<String>>> records = () -> Optional.of(inCluster);
+    private final CrontabReader reader = new CrontabReader(DIALECT, true, () -> records.get(), onHost);
 
     @ParameterizedTest
     @ValueSource(strings = {"#Ansible: invoices", "# Puppet Name: invoices", "# Chef Name: invoices"})
     void aNewHostKeepsTheDerivedNameThatTheClusterHas(String comment) {
         assertThat(names(comment + "\n@daily send")).containsExactly("invoices");
 
-        inCluster.add(SPECS.pool(DERIVED));
+        inCluster.add(SPECS.jobName(DERIVED));
 
         assertThat(names(comment + "\n@daily send")).containsExactly(DERIVED);
-        assertThat(naming.usesToolNames()).as("what hosts of 1.2.0 follow").isFalse();
     }
 
     @Test
     void linesThatAToolAddsOneByOneKeepTheirNames() {
         String first = "#Ansible: report\n@daily report\n";
-        inCluster.add(SPECS.pool(DERIVED));
+        inCluster.add(SPECS.jobName(DERIVED));
         assertThat(names(first)).containsExactly("report");
-        inCluster.add(SPECS.pool("report"));
+        inCluster.add(SPECS.jobName("report"));
 
         assertThat(names(first + ANSIBLE)).containsExactly("report", DERIVED);
-        assertThat(naming.usesToolNames()).isTrue();
     }
 
     @Test
-    void aHostFollowsThePrimaryIfTheClusterHasBothNamesAndDeletesNoRecord() {
-        inCluster.addAll(Set.of(SPECS.pool(DERIVED), SPECS.pool("invoices")));
-        onHost.add(SPECS.pool(DERIVED));
-        assertThat(naming.follow(Map.of())).isFalse();
-        assertThat(naming.follow(labelsOfPrimary(false))).isTrue();
-        assertThat(names(ANSIBLE)).containsExactly(DERIVED);
-        assertThat(alerts).isEmpty();
+    void aJobOfADirectoryIsKnownWithItsFileAndFitsIntoAName() {
+        inCluster.add("shop:" + DERIVED);
 
-        assertThat(naming.follow(labelsOfPrimary(true))).isTrue();
-
-        assertThat(names(ANSIBLE)).containsExactly("invoices");
-        assertThat(alerts).singleElement().asString().contains("--tool-names=false");
-        assertThat(reader.keepsRecordOf(DERIVED)).isTrue();
-        assertThat(reader.keepsRecordOf("invoices")).isFalse();
-    }
-
-    @Test
-    void aFollowerKeepsAKnownNameWithoutContradictingThePrimary() {
-        inCluster.add(SPECS.pool(DERIVED));
-        naming.follow(labelsOfPrimary(true));
-
-        assertThat(names(ANSIBLE)).containsExactly(DERIVED);
-        assertThat(naming.follow(labelsOfPrimary(true))).isFalse();
+        assertThat(reader.parse(ANSIBLE, SPECS.forFile("shop")).jobs()).containsOnlyKeys(DERIVED);
+        assertThat(reader.parse(ANSIBLE, SPECS.forFile("mail")).jobs()).containsOnlyKeys("invoices");
+        assertThat(SPECS.forFile("shop").jobName("x".repeat(63) + "1"))
+                .hasSize(64)
+                .isNotEqualTo(SPECS.forFile("shop").jobName("x".repeat(63) + "2"));
     }
 
     @Test
     void theOperatorHasTheLastWord() {
-        inCluster.add(SPECS.pool(DERIVED));
-        naming = new JobNaming(Optional.of(true), false, uses -> {});
-        CrontabReader withOption = newReader();
+        inCluster.add(DERIVED);
 
-        assertThat(naming.follow(labelsOfPrimary(false))).isFalse();
-        assertThat(withOption.parse(ANSIBLE, SPECS).jobs()).containsOnlyKeys("invoices");
-        assertThat(withOption.keepsRecordOf(DERIVED)).isFalse();
+        assertThat(new CrontabReader(DIALECT, false, records, onHost)
+                        .parse(ANSIBLE, SPECS)
+                        .jobs())
+                .containsOnlyKeys("invoices");
     }
 
     @ParameterizedTest
@@ -134,7 +106,7 @@ final class CrontabReaderTest {
         assertThat(CommandTitle.of(command)).isEqualTo("pg_dump");
 
         String former = name(command.contains("a.b") ? "a.b" : "hunter2", command);
-        inCluster.add(SPECS.pool(former));
+        inCluster.add(SPECS.jobName(former));
 
         Crontab existing = reader.parse("@daily " + command, SPECS);
         assertThat(existing.jobs()).containsOnlyKeys(former);
@@ -151,7 +123,7 @@ final class CrontabReaderTest {
     void aRedirectionNamesOnlyAJobThatAlreadyHasThatName(String command, String hint, String formerHint) {
         assertThat(reader.parse("@daily " + command, SPECS).jobs()).containsOnlyKeys(name(hint, command));
 
-        inCluster.add(SPECS.pool(name(formerHint, command)));
+        inCluster.add(SPECS.jobName(name(formerHint, command)));
 
         Crontab existing = reader.parse("@daily " + command, SPECS);
         assertThat(existing.jobs()).containsOnlyKeys(name(formerHint, command));
@@ -159,54 +131,23 @@ final class CrontabReaderTest {
     }
 
     @Test
-    void aHostReturnsToTheNameOfAnEarlierReleaseThatReadsTheLineLater() {
-        inCluster.add(SPECS.pool(List.copyOf(names("@daily " + DUMP)).get(0)));
-        assertThat(reader.isOutdated()).isFalse();
-
-        inCluster.add(SPECS.pool(name("hunter2", DUMP)));
-
-        assertThat(reader.isOutdated()).isTrue();
-        assertThat(names("@daily " + DUMP)).containsExactly(name("hunter2", DUMP));
-        assertThat(reader.isOutdated()).isFalse();
-    }
-
-    @Test
     void aHostThatMayNotReadTheRecordsNamesAsEarlierReleasesDo() {
-        records = prefix -> Optional.empty();
+        records = () -> Optional.empty();
         assertThat(names(ANSIBLE + "@daily " + DUMP)).containsExactly("invoices", name("hunter2", DUMP));
 
-        onHost.add(SPECS.pool(name("pg_dump", DUMP)));
+        onHost.add(SPECS.jobName(name("pg_dump", DUMP)));
 
         assertThat(names("@daily " + DUMP)).containsExactly(name("pg_dump", DUMP));
     }
 
     @Test
     void onlyAmbiguousLinesWaitForTheCluster() {
-        records = prefix -> {
+        records = () -> {
             throw new IllegalArgumentException("no response");
         };
 
         assertThat(names("@daily A='1' B=2 send\n# name: dump\n@daily " + DUMP)).hasSize(2);
         assertThatThrownBy(() -> names(ANSIBLE)).hasMessage("no response");
-    }
-
-    @Test
-    void theFileOfTheConventionIsThatOfEarlierReleases(@TempDir Path folder) throws IOException {
-        NamingFile file = new NamingFile(folder.resolve("a.names"));
-        file.save(true, alerts::add);
-        assertThat(file.path()).hasContent("tool\n");
-
-        Files.writeString(file.path(), "derived\ninvoices\n");
-        assertThat(file.load()).contains(false);
-
-        for (byte[] damaged : List.of(new byte[0], new byte[] {'t', 'o'}, new byte[] {-1, 0})) {
-            Files.write(file.path(), damaged);
-            assertThat(file.load()).isEmpty();
-        }
-    }
-
-    private CrontabReader newReader() {
-        return new CrontabReader(DIALECT, naming, prefix -> records.poolsBelow(prefix), () -> onHost, alerts::add);
     }
 
     private Set<String> names(String text) {
@@ -215,11 +156,5 @@ final class CrontabReaderTest {
 
     private static String name(String hint, String command) {
         return hint + "-" + Crontab.digest("\0" + command + "\0");
-    }
-
-    private static Map<String, String> labelsOfPrimary(boolean usesToolNames) {
-        return HostComparison.describe(
-                        HOST, CrontabParser.parse("@daily other", DIALECT), ZoneOffset.UTC, usesToolNames)
-                .labels();
     }
 }

@@ -3,17 +3,15 @@ package dev.coordinator.host.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.client.Member;
 import dev.coordinator.host.cron.CrontabParser.Dialect;
 import dev.coordinator.host.guard.Daemons;
+import dev.coordinator.host.guard.ProcessSpec;
 import dev.coordinator.host.guard.TestGuards;
-import dev.coordinator.host.run.SupervisedJob.JobSpec;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ShellSetting;
 import dev.coordinator.time.Time;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +46,11 @@ final class JobSpecsTest {
 
     @Test
     void theVariablesOfTheCrontabDoNotApplyToTheProgramsThatRunAsRoot() {
-        JobSpec job = job(VARIABLES + "@daily www true", true);
+        ProcessSpec job = job(VARIABLES + "@daily www true", true);
 
-        assertThat(job.login().variables()).containsKeys("LD_LIBRARY_PATH", "BASH_ENV", "PATH", "SECRET");
-        assertThat(job.login().otherUser()).isPresent();
-        assertThat(job.detachment().inheritsVariables()).isFalse();
+        assertThat(job.login().orElseThrow().variables()).containsKeys("LD_LIBRARY_PATH", "BASH_ENV", "PATH", "SECRET");
+        assertThat(job.login().orElseThrow().otherUser()).isPresent();
+        assertThat(job.detachment().orElseThrow().inheritsVariables()).isFalse();
         assertThat(job.command()).containsExactly("/bin/sh", "-c", "true");
     }
 
@@ -85,7 +83,7 @@ final class JobSpecsTest {
         Map<String, String> expected = new TreeMap<>(setting.variables(folder));
         expected.putAll(Map.of("TMOUT", "9", "IFS", ":", "PWD", "/", "SHELL", shell.toString()));
 
-        JobSpec job = job("HOME=/\nTMOUT=9\nIFS=:\nSHELL=" + shell + "\n@daily true", false);
+        ProcessSpec job = job("HOME=/\nTMOUT=9\nIFS=:\nSHELL=" + shell + "\n@daily true", false);
 
         for (boolean usesStandIn : List.of(false, true)) {
             List<String> printed = outputOf(job, setting.variables(folder), usesStandIn);
@@ -95,7 +93,8 @@ final class JobSpecsTest {
         }
     }
 
-    private List<String> outputOf(JobSpec job, Map<String, String> inherited, boolean usesStandIn) throws Exception {
+    private List<String> outputOf(ProcessSpec job, Map<String, String> inherited, boolean usesStandIn)
+            throws Exception {
         lines.clear();
         assertThat(TestGuards.runJob(job, inherited, usesStandIn, folder))
                 .as("%s", lines)
@@ -104,21 +103,25 @@ final class JobSpecsTest {
         return List.copyOf(lines);
     }
 
-    private JobSpec job(String text, boolean hasUserColumn) {
+    private ProcessSpec job(String text, boolean hasUserColumn) {
         JobSpecs specs = new JobSpecs(
-                Member.of("cron/test", "a"),
-                Duration.ofHours(1),
-                false,
+                "",
                 user -> new Account(user, "33", "33", "/var/www", true),
                 (name, line) -> lines.add(line),
                 new JobSpecs.RunOptions(
-                        Optional.empty(),
+                        new JobOptions(),
                         Daemons.UNDECLARED,
+                        Optional.empty(),
                         0,
                         false,
                         new SystemVariables(Path.of("/nonexistent"), name -> false)),
                 Time.system());
         Crontab crontab = CrontabParser.parse(text, new Dialect(false, hasUserColumn, ZoneOffset.UTC));
-        return specs.of(crontab, Path.of("crontab")).specs().values().iterator().next();
+        return specs.of(crontab, Path.of("crontab"))
+                .specs()
+                .values()
+                .iterator()
+                .next()
+                .process();
     }
 }

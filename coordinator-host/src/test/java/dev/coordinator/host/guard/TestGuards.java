@@ -3,7 +3,6 @@ package dev.coordinator.host.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
-import dev.coordinator.host.run.SupervisedJob;
 import dev.coordinator.host.state.StateRoots;
 import dev.coordinator.testing.InstalledTools;
 import dev.coordinator.testing.Timeouts;
@@ -68,9 +67,9 @@ public final class TestGuards {
     }
 
     /** Runs a job of a crontab once, with these variables of coordctl, and returns its exit status. */
-    public static int runJob(SupervisedJob.JobSpec job, Map<String, String> inherited, boolean usesStandIn, Path folder)
+    public static int runJob(ProcessSpec job, Map<String, String> inherited, boolean usesStandIn, Path folder)
             throws IOException, InterruptedException {
-        ProcessSpec spec = ProcessSpec.job(job.command(), inherited, job.detachment(), job.login(), job.daemons());
+        ProcessSpec spec = job.with(inherited);
         return awaitStatus(start(usesStandIn ? standIn() : nativeIn(folder), spec));
     }
 }

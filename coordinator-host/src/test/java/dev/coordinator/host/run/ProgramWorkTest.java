@@ -26,7 +26,7 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void aProgramWithACheckReportsTheEpochInWhichItHasPassed() {
-        ProgramWork work = join(new ProgramWork(this, Optional.empty(), time::schedule));
+        ProgramWork work = join(new ProgramWork(this, Optional.empty(), time));
         work.run(new Epoch(6), reason -> {}).close();
         work.endTerm(Optional.empty());
         work.run(new Epoch(7), reason -> {}).close();
@@ -40,7 +40,7 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void aCommandDoesNotWaitForACheckThatCannotRun() {
-        join(new ProgramWork(this, Optional.empty(), time::schedule))
+        join(new ProgramWork(this, Optional.empty(), time))
                 .run(new Epoch(7), reason -> {})
                 .close();
 
@@ -52,7 +52,7 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void anyOtherProgramStartsWithItsGrant() {
-        join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time::schedule))
+        join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time))
                 .run(new Epoch(7), reason -> {})
                 .close();
 
@@ -61,7 +61,7 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void aProgramThatKeepsCrashingIsReportedUntilItHasRunForAMinute() {
-        ProgramWork work = join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time::schedule));
+        ProgramWork work = join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time));
         exit(work, 2, 1, 1);
         assertThat(pool.problems()).isEmpty();
 
@@ -77,7 +77,7 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void aCrashLoopEndsWithItsTerm() {
-        ProgramWork work = join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time::schedule));
+        ProgramWork work = join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time));
         exit(work, 2, 7, 7, 7);
 
         work.endTerm(Optional.empty());
@@ -88,7 +88,7 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void aPassOfTheLivenessCheckHidesNoCrashLoop() {
-        ProgramWork work = join(new ProgramWork(this, Optional.empty(), time::schedule));
+        ProgramWork work = join(new ProgramWork(this, Optional.empty(), time));
         exit(work, 2, 7, 7, 7);
 
         passes.getLast().run();
@@ -98,7 +98,7 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void aProgramThatIsMeantToEndIsNoCrashLoop() {
-        ProgramWork work = join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time::schedule));
+        ProgramWork work = join(new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), time));
 
         exit(work, 2, 0, 0, 0, 143, 143, 143);
         assertThat(pool.problems()).isEmpty();

@@ -14,6 +14,7 @@ import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
 import dev.coordinator.command.UsageException;
 import dev.coordinator.host.guard.ProcessSpec;
+import dev.coordinator.host.guard.SignalScope;
 import dev.coordinator.host.guard.StopBudgets;
 import dev.coordinator.host.guard.StopTimeBudget;
 import dev.coordinator.host.guard.StopTimeBudget.LeaseSettings;
@@ -308,18 +309,19 @@ class SupervisorTest {
         RestartPolicy never = new RestartPolicy(
                 RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault());
         RunConfig runConfig = new RunConfig(
-                program,
+                Optional.of(program),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Duration.ZERO,
                 never,
-                ProgramWork.unwatched(),
+                ProgramWork.unwatched(source),
                 Optional.empty(),
                 new StartReadiness(checker, new ProcessNeed(TestGuards::standIn), List.of(), false, term::add, source),
                 budget,
                 () -> TestGuards.bestIn(directory),
                 lock(),
-                RunSurroundings.PLAIN);
+                new RunSurroundings(false, SignalScope.AUTO, Optional.empty(), Duration.ZERO));
         return new Supervisor(runConfig, term::add, term::add, source);
     }
 

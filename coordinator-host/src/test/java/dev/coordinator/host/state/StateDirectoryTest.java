@@ -80,19 +80,6 @@ class StateDirectoryTest {
     }
 
     @Test
-    void aSubstituteIsCheckedAgainAfterACleanerHasRemovedIt() throws Exception {
-        StateRoots roots = new StateRoots(List.of(root));
-        Path substitute = roots.usable(Files.createFile(root.resolve("file")), "p", "i", messages::add);
-        MoreFiles.deleteRecursively(substitute, RecursiveDeleteOption.ALLOW_INSECURE);
-
-        roots.restoreIfSubstitute(substitute);
-        assertThat(substitute).isDirectory();
-
-        Files.setPosixFilePermissions(substitute, PosixFilePermissions.fromString("rwxrwxrwx"));
-        assertThatThrownBy(() -> roots.restoreIfSubstitute(substitute)).hasMessageContaining("is not private");
-    }
-
-    @Test
     void aSubstituteIsOnANoexecFileSystemOnlyIfThereIsNoOther() throws Exception {
         Path noexec = Files.createDirectory(root.resolve("noexec"));
         Path file = Files.createFile(root.resolve("file"));

@@ -117,20 +117,6 @@ public final class JobPlanner {
         return afterRun(record, job.schedule(), now);
     }
 
-    /** Returns the record of a started run as if that had never been due. */
-    public static JobRecord skip(JobRecord started, JobRecord before) {
-        LastRun last = before.run();
-        RunResult result = last.result() == RunResult.RUNNING ? RunResult.INTERRUPTED : last.result();
-        return new JobRecord(
-                started.next(),
-                started.epoch(),
-                new LastRun(last.due(), result, last.repeats(), last.failures()),
-                started.missed(),
-                started.interrupted(),
-                started.used(),
-                started.zone());
-    }
-
     /** A fixed delay begins when a run has ended, or when its interruption is noticed. */
     private static JobRecord afterRun(JobRecord record, JobSchedule schedule, long now) {
         return schedule instanceof JobSchedule.FixedDelay fixed

@@ -119,7 +119,7 @@ public record PastRuns(List<PastRun> runs, Tally failed) {
                 .with(open.ended(end.result(), OptionalLong.of(end.millis()), end.exitStatus()), now);
     }
 
-    PastRuns withoutRuns() {
+    public PastRuns withoutRuns() {
         return new PastRuns(List.of(), failed);
     }
 

@@ -27,6 +27,9 @@ import java.util.Optional;
  */
 public record PendingRequests(Map<String, String> checkpoints, String job) {
 
+    /** Author of the pause that a job of a crontab has left in its own pool, when it has moved into that of the crontab. */
+    public static final String MOVER = "coordctl cron";
+
     private static final int MAX_NOTE_CHARACTERS = 80;
     private static final int MAX_EARLIER_PAUSES = 8;
 
@@ -46,6 +49,11 @@ public record PendingRequests(Map<String, String> checkpoints, String job) {
 
     public boolean paused() {
         return has(PAUSE);
+    }
+
+    /** Whether the job has left this pool; see {@link #MOVER}. */
+    public boolean hasMoved() {
+        return currentPause().filter(pause -> pause.by().equals(MOVER)).isPresent();
     }
 
     public Optional<JobPause> currentPause() {

@@ -147,21 +147,6 @@ final class JobPlannerTest {
     }
 
     @Test
-    void skippedRunIsNeitherMadeUpNorCounted() {
-        runAt(START);
-        runAt(START + HOUR);
-        JobRecord before = record();
-        startAt(START + 2 * HOUR);
-
-        stored = Optional.of(JobPlanner.skip(record(), before).toJson());
-
-        assertThat(runAt(START + 2 * HOUR + 5)).isEmpty();
-        assertThat(record().run()).isEqualTo(before.run());
-        assertThat(runAt(START + 3 * HOUR)).containsExactly(START + 3 * HOUR);
-        assertThat(reports).isEmpty();
-    }
-
-    @Test
     void interruptedRunIsReported() {
         runAt(START);
         startAt(START + HOUR);

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A crontab on one host, with one node: its check, start, due jobs, edit and stop. */
+/** A crontab on two hosts, with one node: its check, start, due jobs, edit, move and stop. */
 record CronTimes(BreadthTable table, DrawnInputs inputs) {
 
     private static final String VIA = "coordctl cron";
@@ -61,7 +61,7 @@ record CronTimes(BreadthTable table, DrawnInputs inputs) {
         timeDueJobs(table.row("delay of a due job", VIA, lines + ", " + size.due() + " due at once"), size, starts);
 
         assertThat(commands.coordctl(
-                        table.row("list the jobs", "coordctl jobs", lines), "jobs", "--prefix=cron/" + name + "/"))
+                        table.row("list the jobs", "coordctl jobs", lines), "jobs", "--prefix=cron/" + name))
                 .contains(jobs.stream().sorted().findFirst().orElseThrow());
 
         text.set(text.size() - 2, "# name: renamed-1");
@@ -71,9 +71,29 @@ record CronTimes(BreadthTable table, DrawnInputs inputs) {
             return await("the new job").atMost(PATIENCE).until(() -> scheduledJobs(log), now -> now > size.lines());
         });
 
+        Path otherLog = cluster.file(name + ".other.log");
+        Process other = cluster.start(
+                name + ".other.log",
+                "cron",
+                "--seconds",
+                "--id=i",
+                "--state-dir=" + cluster.state(),
+                crontab.toString());
+        await("the standby")
+                .atMost(PATIENCE)
+                .until(() -> Files.readString(otherLog).contains("Read ") && cluster.hasSuccessor("cron/" + name));
+        table.row("move all jobs", VIA, lines).time(() -> {
+            assertThat(cluster.run("switchover", "cron/" + name, "--yes")).isZero();
+            return await("all jobs on the other host")
+                    .atMost(PATIENCE)
+                    .until(() -> scheduledJobs(otherLog), now -> now == size.lines());
+        });
+
+        cron.destroy();
+        assertThat(cron.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(table.row("stop", VIA, lines).time(() -> {
-                    cron.destroy();
-                    return cron.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    other.destroy();
+                    return other.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 }))
                 .isTrue();
     }

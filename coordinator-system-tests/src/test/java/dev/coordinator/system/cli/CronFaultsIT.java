@@ -43,8 +43,8 @@ final class CronFaultsIT {
     private static final int FAULTS = Integer.getInteger("cron.faults", Fault.values().length);
     private static final long SEED = Long.getLong("seed", 1);
 
-    private static final String COMMAND = "echo started $COORDINATOR_POOL $COORDINATOR_DUE >>\"$EVENTS\"; sleep 0.%d;"
-            + " echo done $COORDINATOR_POOL $COORDINATOR_DUE >>\"$EVENTS\"";
+    private static final String COMMAND = "echo started $COORDINATOR_JOB $COORDINATOR_DUE >>\"$EVENTS\"; sleep 0.%d;"
+            + " echo done $COORDINATOR_JOB $COORDINATOR_DUE >>\"$EVENTS\"";
 
     private enum Fault {
         KILL,
@@ -54,7 +54,7 @@ final class CronFaultsIT {
     }
 
     /** A line that a job has written at its start or its end. */
-    private record Event(boolean isStart, String pool, Instant due) {}
+    private record Event(boolean isStart, String job, Instant due) {}
 
     @TempDir
     private Path folder;
@@ -71,7 +71,7 @@ final class CronFaultsIT {
         assumeTrue(Files.exists(Path.of("/proc/uptime")), "it runs on Linux");
         cluster = new ClusterFixture(folder, 1);
         Files.createFile(cluster.file("events"));
-        longWork = new LongWork(cluster, PREFIX);
+        longWork = new LongWork(cluster);
     }
 
     @AfterEach
@@ -101,7 +101,7 @@ final class CronFaultsIT {
             inject(fault, random.nextInt(HOSTS));
             longWork.collectReports(this::json);
         }
-        Set<String> pools = awaitARunOfEachJob();
+        Set<String> names = awaitARunOfEachJob();
         System.out.println("CRON " + FAULTS + " faults, " + longWork.verify(this::json));
         for (Process host : hosts) {
             assertThat(host.isAlive())
@@ -110,35 +110,31 @@ final class CronFaultsIT {
             host.destroyForcibly().waitFor();
         }
 
-        assertThat(events().stream().map(Event::pool).distinct())
-                .as("each job keeps its pool")
+        assertThat(events().stream().map(Event::job).distinct())
+                .as("each job keeps its name")
                 .hasSize(JOBS);
-        for (String pool : pools) {
-            System.out.println("CRON " + FAULTS + " faults, " + pool + ", " + verify(pool));
+        for (String name : names) {
+            System.out.println("CRON " + FAULTS + " faults, " + name + ", " + verify(name));
         }
     }
 
-    private String verify(String pool) throws IOException {
+    private String verify(String name) throws IOException {
         JobLedger ledger = new JobLedger(false, PERIOD_SECONDS);
         Instant latestStart = Instant.MIN;
         for (Event event : events()) {
-            if (event.pool().equals(pool) && event.isStart()) {
+            if (event.job().equals(name) && event.isStart()) {
                 ledger.started(event.due());
                 latestStart = event.due();
-            } else if (event.pool().equals(pool)) {
-                assertThat(event.due()).as("runs of %s don't overlap", pool).isEqualTo(latestStart);
+            } else if (event.job().equals(name)) {
+                assertThat(event.due()).as("runs of %s don't overlap", name).isEqualTo(latestStart);
                 ledger.done(event.due());
             }
         }
-        String ofJob = "Job " + pool.substring(PREFIX.length() + 1) + ": ";
+        String ofJob = "Job " + name + ": ";
         for (int host = 0; host < HOSTS; host++) {
             log(host).lines().filter(line -> line.contains(ofJob)).forEach(ledger::logged);
         }
-        JsonObject job = json("pool", pool)
-                .getAsJsonObject("pool")
-                .getAsJsonArray("jobs")
-                .get(0)
-                .getAsJsonObject();
+        JsonObject job = json("jobs", "show", PREFIX, name).getAsJsonObject("job");
         return ledger.requireDoneOrReported(
                 job.get("missed").getAsLong(), job.get("interrupted").getAsLong());
     }
@@ -224,7 +220,7 @@ final class CronFaultsIT {
         return ClusterCli.parseJson(output.substring(0, output.lastIndexOf('}') + 1));
     }
 
-    /** Waits until each job has finished a run, and returns their pools. */
+    /** Waits until each job has finished a run, and returns their names. */
     private Set<String> awaitARunOfEachJob() throws IOException {
         int known = events().size();
         return await("a finished run of each job")
@@ -232,9 +228,9 @@ final class CronFaultsIT {
                         () -> events().stream()
                                 .skip(known)
                                 .filter(event -> !event.isStart())
-                                .map(Event::pool)
+                                .map(Event::job)
                                 .collect(Collectors.toCollection(TreeSet::new)),
-                        pools -> pools.size() >= JOBS);
+                        names -> names.size() >= JOBS);
     }
 
     private void awaitEvents(int count) throws IOException {

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,7 +59,7 @@ final class CronIT {
         cron.destroy();
 
         assertThat(cron.waitFor()).isEqualTo(143);
-        assertThat(cluster.run("pool", "cron/shell/long")).isZero();
+        assertThat(cluster.run("pool", "cron/shell")).isZero();
         assertThat(cluster.output()).containsPattern("\nlong .* interrupted ");
     }
 
@@ -75,70 +75,42 @@ final class CronIT {
         awaitLog("removal", "a", "Job other: The next run is due");
 
         Files.writeString(file("removal", "a"), other);
-        awaitLog("removal", "a", "Job slow: The job has left the file");
+        awaitLog("removal", "a", ": 1 job, fingerprint");
         Files.createFile(go);
         awaitLog("removal", "a", "slow: complete");
-        awaitNoJobIn("cron/removal/slow");
+        awaitNoJob("cron/removal", "slow");
         cron.destroy();
         cron.waitFor();
 
         Process restarted = cron("removal", "a", "# No jobs.");
-        awaitNoJobIn("cron/removal/other");
+        awaitNoJob("cron/removal", "other");
         restarted.destroy();
     }
 
     @Test
-    void aJobKeepsItsRecordAndItsPauseUntilTheLastHostRemovesIt() throws Exception {
+    void aJobKeepsItsPauseAlthoughAPrimaryLacksIt() throws Exception {
         String text = "# name: kept\n0 0 0 29 2 * true\n";
         Process first = cron("partial", "a", text);
         awaitLog("partial", "a", "Job kept: The next run is due");
-        assertThat(cluster.run("jobs", "pause", "cron/partial/kept", "kept"))
-                .as(cluster.output())
-                .isZero();
+        awaitOutput("Paused job", "jobs", "pause", "cron/partial", "kept");
         Process second = cron("partial", "b", text);
-        awaitLog("partial", "b", "Job kept: Standby; a is primary");
+        awaitLog("partial", "b", "Standby; a is primary");
 
-        Files.writeString(file("partial", "a"), "# No jobs.");
-
-        awaitLog("partial", "a", "b still has it");
-        awaitLog("partial", "b", "Job kept: Primary");
-        assertThat(cluster.run("pool", "cron/partial/kept")).isZero();
-        assertThat(cluster.output()).containsPattern("\nkept .*paused");
-
-        Files.writeString(file("partial", "b"), "# No jobs.");
-
-        awaitNoJobIn("cron/partial/kept");
+        Files.writeString(file("partial", "a"), "# name: other\n0 0 0 29 2 * true\n");
+        awaitOutput("the primary a doesn't have this job, but the standby b does", "pool", "cron/partial");
         first.destroy();
+
+        awaitNoJob("cron/partial", "other");
+        awaitOutput("Paused ", "jobs", "show", "cron/partial", "kept");
         second.destroy();
-    }
-
-    @Test
-    void aRemovedJobKeepsItsRecordWhileItsPoolIsPaused() throws Exception {
-        cluster.pool("cron/paused/held", "1s", "2m");
-        Process cron = cron("paused", "a", "# name: held\n0 0 0 29 2 * true\n");
-        awaitLog("paused", "a", "Job held: The next run is due");
-        assertThat(cluster.run("pause", "cron/paused/held"))
-                .as(cluster.output())
-                .isZero();
-
-        Files.writeString(file("paused", "a"), "# No jobs.");
-
-        awaitLog("paused", "a", "Its record stays until its pool is resumed");
-        assertThat(cluster.run("resume", "cron/paused/held"))
-                .as(cluster.output())
-                .isZero();
-        awaitNoJobIn("cron/paused/held");
-        cron.destroy();
     }
 
     @Test
     void hostsWithOtherFilesAndZonesAreReported() throws Exception {
         Process first = cron("differ", "a", "0 0 0 29 2 * true", "--time-zone=UTC");
         awaitLog("differ", "a", "The next run is due");
-        Process second = cron("differ", "b", "0 0 0 29 2 * false", "--time-zone=Asia/Tokyo");
+        Process second = cron("differ", "b", "0 0 0 29 2 * true", "--time-zone=Asia/Tokyo");
 
-        awaitLog("differ", "b", "The crontab differs from that of a");
-        awaitLog("differ", "b", "it is Asia/Tokyo here and UTC there");
         await("a finding").until(() -> {
             cluster.run("doctor", "--observe=100ms", "-o", "json");
             return cluster.output().contains("job-differs");
@@ -171,13 +143,13 @@ final class CronIT {
                 """, "--error-lines=2", "--quiet");
         awaitLog("errors", "a", "hangs: waits");
         awaitLog("errors", "a", "exited with 2");
-        assertThat(cluster.run("jobs", "stop", "cron/errors/hangs"))
+        assertThat(cluster.run("jobs", "stop", "cron/errors", "hangs"))
                 .as(cluster.output())
                 .isZero();
 
-        awaitOutput("was stopped by an operator on a", "history", "cron/errors/hangs");
-        awaitOutput("was stopped at the time limit", "history", "cron/errors/slow");
-        awaitOutput("No such file", "history", "--since=1h");
+        awaitOutput("was stopped by an operator on a", "history", "cron/errors");
+        awaitOutput("was stopped at the time limit", "history", "cron/errors");
+        awaitOutput("No such file", "history", "cron/errors");
         assertThat(cluster.output())
                 .contains("job ls (" + file("errors", "a") + ":1)")
                 .doesNotContain("hunter2");
@@ -195,11 +167,11 @@ final class CronIT {
                 0 0 0 29 2 * true
                 """.formatted(go);
         Process cron = cron("restart", "a", text);
-        awaitOutput(" runs, the oldest due", "jobs", "show", "cron/restart/tasks");
-        awaitOutput("Paused job", "jobs", "pause", "cron/restart/paused");
+        awaitOutput(" runs, the oldest due", "jobs", "show", "cron/restart", "tasks");
+        awaitOutput("Paused job", "jobs", "pause", "cron/restart", "paused");
 
         cron.destroy();
-        awaitLog("restart", "a", "Waiting up to 10m for 1 job");
+        awaitLog("restart", "a", "Waiting up to 10m for the job tasks");
         Files.createFile(go);
 
         assertThat(cron.waitFor()).isEqualTo(143);
@@ -207,39 +179,20 @@ final class CronIT {
                 .content()
                 .contains("tasks: complete")
                 .doesNotContain("interrupted");
-        assertThat(cluster.run("history", "cron/restart/tasks")).isZero();
+        assertThat(cluster.run("history", "cron/restart")).isZero();
         assertThat(cluster.output()).doesNotContain("interrupted");
 
         Process restarted =
                 cron("restart", "a", text.replace("0 0 0 29", "0 0 24 29").replace("complete", "again"));
         awaitLog("restart", "a", "tasks: again");
         awaitOutput("line 4: the hour must be", "pool", "cron/restart");
-        assertThat(cluster.file("restarta.log")).content().doesNotContain("no longer in the file");
+        assertThat(cluster.run("checkpoint", "show", "cron/restart", "job/paused"))
+                .isZero();
         Files.writeString(file("restart", "a"), text);
         await("the end of the finding")
                 .until(() -> cluster.run("pool", "cron/restart") == 0
                         && !cluster.output().contains("line 4"));
-        awaitOutput("Paused ", "jobs", "show", "cron/restart/paused");
-        restarted.destroy();
-    }
-
-    @Test
-    void aHostTakesTheNamesOfThePrimaryAndKeepsItsFormerRecords() throws Exception {
-        String text = "#Ansible: invoices\n0 0 0 29 2 * send\n";
-        Process old = cron("names", "a", text, "--tool-names=false");
-        awaitLog("names", "a", "The next run is due");
-        old.destroy();
-        assertThat(old.waitFor()).isEqualTo(143);
-        Process fresh = cron("names", "b", text.replace("send", "send --all"));
-        awaitLog("names", "b", "Job invoices: The next run is due");
-
-        Process restarted = cron("names", "a", text);
-
-        awaitLog("names", "a", "This host follows it");
-        awaitLog("names", "a", "Job invoices: Standby");
-        assertThat(cluster.file("namesa.log")).content().doesNotContain("no longer in the file");
-        awaitOutput("cron/names/send-", "jobs", "-o", "json");
-        fresh.destroy();
+        awaitOutput("Paused ", "jobs", "show", "cron/restart", "paused");
         restarted.destroy();
     }
 
@@ -252,16 +205,15 @@ final class CronIT {
         assertThat(cluster.run("cron", "--check", "--seconds", file)).isZero();
         String name = cluster.output().substring(0, cluster.output().indexOf(" (line 2)"));
         assertThat(name).startsWith("echo-");
-        assertThat(cluster.run("jobs", "pause", "cron/replaced/" + name)).isZero();
+        assertThat(cluster.run("jobs", "pause", "cron/replaced", name)).isZero();
         old.destroy();
         assertThat(old.waitFor()).isEqualTo(143);
 
         Process fresh = cron("replaced", "new", text + "0 0 0 29 2 * PASSWORD='hunter2' true\n");
 
-        awaitLog("replaced", "new", "Job " + name + ": Primary");
         awaitLog("replaced", "new", "Job true-");
         assertThat(cluster.file("replacednew.log")).content().doesNotContain("Job purge", "hunter2");
-        awaitOutput("Paused ", "jobs", "show", "cron/replaced/" + name);
+        awaitOutput("Paused ", "jobs", "show", "cron/replaced", name);
         fresh.destroy();
     }
 
@@ -281,25 +233,71 @@ final class CronIT {
     }
 
     @Test
-    void anEditedLineRunsOnceWhileTheHostsHaveDifferentFiles() throws Exception {
-        Path runs = cluster.file("edited-runs");
-        String old = "* * * * * * echo $COORDINATOR_DUE $COORDINATOR_INSTANCE >>" + runs;
-        Process first = cron("edited", "a", old + "\n");
-        awaitLog("edited", "a", "Starting the run");
-        Process second = cron("edited", "b", old + "\n");
-        awaitLog("edited", "b", "Standby; a is primary");
+    void linesSeeEachOthersLocksAlsoDuringAMoveAlthoughSomeLineAlwaysRuns() throws Exception {
+        // Each host has its own lock, as with a local disk. The folder shows work on any host.
+        String line =
+                "* * * * * * flock %1$s/$COORDINATOR_INSTANCE.lock sh -c 'mkdir %1$s/busy || echo OVERLAP; sleep 0.7;"
+                        + " rmdir %1$s/busy; echo done'\n";
+        String text = ("# name: backup\n" + line + "# name: prune\n" + line).formatted(folder);
+        Process first = cron("locks", "a", text);
+        awaitLog("locks", "a", "prune: done");
+        Process second = cron("locks", "b", text);
+        awaitLog("locks", "b", "Standby; a is primary");
 
-        Files.writeString(file("edited", "b"), old + " 2>&1\n");
-        awaitLog("edited", "b", "is skipped, because a has another version of the crontab");
-        awaitOutput("runs are skipped", "pool", "cron/edited");
-        Files.writeString(file("edited", "a"), old + " 2>&1\n");
-
-        await("a run of the new line").until(() -> Files.readString(runs).contains(" b"));
-        first.destroy();
+        assertThat(cluster.run("switchover", "cron/locks", "--yes"))
+                .as(cluster.output())
+                .isZero();
+        awaitLog("locks", "b", "backup: done");
         second.destroy();
-        assertThat(Files.readAllLines(runs))
-                .map(line -> line.substring(0, line.indexOf(' ')))
-                .doesNotHaveDuplicates();
+        second.waitFor();
+
+        await("the return").until(() -> count("locks", "a", "Primary, epoch") == 2);
+        first.destroy();
+        first.waitFor();
+        assertThat(List.of(cluster.file("locksa.log"), cluster.file("locksb.log")))
+                .allSatisfy(log -> assertThat(log).content().doesNotContain("OVERLAP", "interrupted"));
+    }
+
+    @Test
+    void linesThatFailEverywhereOrNeverEndStopNoOtherAndAreOneProblem() throws Exception {
+        String text = """
+                # name: good
+                * * * * * * echo works
+                # name: endless
+                * * * * * * echo waits; sleep 600
+                # name: fails
+                * * * * * * exit 3
+                SHELL=/missing/shell
+                # name: cannot-start
+                * * * * * * true
+                """;
+        Process first = cron("failing", "a", text, "--wait-for-jobs=0s");
+        awaitLog("failing", "a", "endless: waits");
+        Process second = cron("failing", "b", text, "--wait-for-jobs=0s");
+        awaitOutput("exit status 3", "pool", "cron/failing");
+        awaitOutput("it is asked to stop", "pool", "cron/failing");
+
+        awaitMoreRuns("failing", "a", "good: works");
+
+        assertThat(cluster.run("pool", "cron/failing", "-o", "json")).isZero();
+        assertThat(cluster.output())
+                .containsPattern("\"job-failed\",\\s+\"severity\": \"SEVERITY_PROBLEM")
+                .containsPattern("\"part-failing\",\\s+\"severity\": \"SEVERITY_WARNING")
+                .doesNotContain("start-failed");
+        assertThat(cluster.run("jobs", "stop", "cron/failing", "endless")).isZero();
+        awaitLog("failing", "a", "was stopped by an operator");
+        List.of(first, second).forEach(Process::destroy);
+    }
+
+    @Test
+    void eachJobHasCheckpointsOfItsOwn() throws Exception {
+        String line =
+                "* * * * * * echo \"[$($COORDINATOR_CHECKPOINT list)]\"; $COORDINATOR_CHECKPOINT set me $COORDINATOR_JOB\n";
+        Process cron = cron("scopes", "a", "# name: job\n" + line + "# name: other\n" + line);
+
+        awaitLog("scopes", "a", "job: [me job]");
+        awaitLog("scopes", "a", "other: [me other]");
+        cron.destroy();
     }
 
     @Test
@@ -314,8 +312,7 @@ final class CronIT {
         awaitLog("busy", "c", "queue: works");
         awaitLog("busy", "c", "tasks: complete");
         Process second = cron("busy", "d", text);
-        awaitLog("busy", "d", "Job queue: Standby");
-        awaitLog("busy", "d", "Job tasks: Standby");
+        awaitLog("busy", "d", "Standby; c is primary");
 
         assertThat(cluster.run("drain", "--label=host=c", "--yes", "--wait-for-jobs=50s"))
                 .as(cluster.output())
@@ -330,28 +327,28 @@ final class CronIT {
     }
 
     @Test
-    void jobsBeyondTheSoftLimitOfOpenFilesRunAndThoseBeyondTheHardOneAreReported() throws Exception {
-        Path file = Files.write(
-                file("limits", "a"),
-                IntStream.range(0, 70).mapToObj(job -> "0 0 29 2 * true " + job).toList());
-        Process cron = cluster.started(ClusterFixture.withCleanEnvironment(
-                        Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpointList()),
-                        "bash",
-                        "-c",
-                        "ulimit -Sn 80 && ulimit -Hn 130 && exec \"$0\" cron --id=a --state-dir=\"$1\" \"$2\"",
-                        ClusterFixture.BIN.resolve("coordctl").toString(),
-                        cluster.state().toString(),
-                        file.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(cluster.file("limitsa.log").toFile()));
+    void moreJobsRunAtOnceThanTheStateDirectoryHasMarks() throws Exception {
+        String text = IntStream.range(0, 140)
+                .mapToObj(job -> "* * * * * * echo waits; exec sleep 600 # " + job + "\n")
+                .collect(Collectors.joining());
+        Process cron = cron("many", "a", text, "--wait-for-jobs=0s");
 
-        awaitOutput("4 of 70 jobs", "pool", "cron/limits");
-        await("the other jobs")
-                .untilAsserted(() -> assertThat(Files.readAllLines(cluster.file("limitsa.log")))
-                        .filteredOn(line -> line.contains("The next run is due"))
-                        .hasSize(66));
+        await("all runs").until(() -> count("many", "a", ": waits") == 140);
         cron.destroy();
+
         assertThat(cron.waitFor()).isEqualTo(143);
+        assertThat(count("many", "a", "was interrupted, status")).isEqualTo(140);
+    }
+
+    private static void awaitMoreRuns(String name, String host, String text) throws IOException {
+        long before = count(name, host, text);
+        await("more of " + text).until(() -> count(name, host, text) >= before + 3);
+    }
+
+    private static long count(String name, String host, String text) throws IOException {
+        return Files.readAllLines(cluster.file(name + host + ".log")).stream()
+                .filter(line -> line.contains(text))
+                .count();
     }
 
     /** Repeats a command until its output contains the text. */
@@ -362,11 +359,8 @@ final class CronIT {
         });
     }
 
-    private static void awaitNoJobIn(String pool) {
-        await("the end of " + pool).until(() -> {
-            int status = cluster.run("pool", pool, "-o", "json");
-            return status == 3 || (status == 0 && cluster.output().contains("\"jobs\": []"));
-        });
+    private static void awaitNoJob(String pool, String job) {
+        await("the end of " + job).until(() -> cluster.run("jobs", "show", pool, job) == 3);
     }
 
     private static void awaitLog(String name, String host, String text) {

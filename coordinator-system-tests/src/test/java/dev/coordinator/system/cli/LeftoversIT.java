@@ -267,7 +267,7 @@ final class LeftoversIT {
 
     private void requestRun(Leftover row) {
         awaitLog(row, "The next run is due");
-        await("a request for " + row.name()).until(() -> cluster.run("jobs", "run", "cron/table/" + row.name()) == 0);
+        await("a request for " + row.name()).until(() -> cluster.run("jobs", "run", "cron/table", row.name()) == 0);
     }
 
     /** A daemon is never silent. */

@@ -29,7 +29,7 @@ final class LongWork {
 
     /** Writes a line five times a second, until it has written as many as its argument says. It ignores TERM. */
     private static final String WORK =
-            "trap '' TERM; say() { echo \"$1 $COORDINATOR_POOL $COORDINATOR_DUE $COORDINATOR_EPOCH\" >&7; };"
+            "trap '' TERM; say() { echo \"$1 $COORDINATOR_JOB $COORDINATOR_DUE $COORDINATOR_EPOCH\" >&7; };"
                     + " i=0; while [ $((i += 1)) -le $0 ]; do say works; sleep 0.2; done; say done";
 
     /** Only root can use su. The other command also starts a session, and waits for it. */
@@ -43,18 +43,16 @@ final class LongWork {
         JsonObject json(String... command);
     }
 
-    private record WorkLine(boolean isLast, String pool, Instant due, long epoch) {}
+    private record WorkLine(boolean isLast, String job, Instant due, long epoch) {}
 
     /** The runs of an event: those that were due in this range. */
-    private record ReportedRuns(String pool, Instant first, Instant last) {}
+    private record ReportedRuns(String job, Instant first, Instant last) {}
 
-    private final String prefix;
     private final Path work;
     private final Path daemons;
     private final Set<ReportedRuns> reported = new HashSet<>();
 
-    LongWork(ClusterFixture cluster, String prefix) throws IOException {
-        this.prefix = prefix;
+    LongWork(ClusterFixture cluster) throws IOException {
         this.work = Files.createFile(cluster.file("work"));
         this.daemons = Files.createDirectory(cluster.file("daemons"));
     }
@@ -80,23 +78,20 @@ final class LongWork {
 
     void awaitWorkOfEachJob() {
         await("work of each job")
-                .until(() -> lines().stream().map(WorkLine::pool).distinct().count() == JOBS.size()
+                .until(() -> lines().stream().map(WorkLine::job).distinct().count() == JOBS.size()
                         && !daemonIds().isEmpty());
     }
 
-    /** A pool keeps only its latest events, so call it after each fault. */
+    /** A pool keeps only its latest events, so they are taken from the history of the cluster. */
     void collectReports(Cli cli) {
-        for (String job : JOBS) {
-            String pool = prefix + "/" + job;
-            for (JsonElement element : cli.json("history", pool).getAsJsonArray("changes")) {
-                JsonObject change = element.getAsJsonObject();
-                if (change.get("kind").getAsString().equals("CHANGE_KIND_JOB_INTERRUPTED")) {
-                    JsonObject runs = change.getAsJsonObject("job");
-                    reported.add(new ReportedRuns(
-                            pool,
-                            Instant.parse(runs.get("firstDue").getAsString()),
-                            Instant.parse(runs.get("due").getAsString())));
-                }
+        for (JsonElement element : cli.json("history", "--since=1h").getAsJsonArray("changes")) {
+            JsonObject change = element.getAsJsonObject();
+            if (change.get("kind").getAsString().equals("CHANGE_KIND_JOB_INTERRUPTED")) {
+                JsonObject runs = change.getAsJsonObject("job");
+                reported.add(new ReportedRuns(
+                        runs.get("job").getAsString(),
+                        Instant.parse(runs.get("firstDue").getAsString()),
+                        Instant.parse(runs.get("due").getAsString())));
             }
         }
     }
@@ -109,16 +104,16 @@ final class LongWork {
         for (WorkLine line : lines()) {
             assertThat(line.epoch())
                     .as("work of %s after that of a later primary", line)
-                    .isGreaterThanOrEqualTo(epochs.getOrDefault(line.pool(), 0L));
-            epochs.put(line.pool(), line.epoch());
+                    .isGreaterThanOrEqualTo(epochs.getOrDefault(line.job(), 0L));
+            epochs.put(line.job(), line.epoch());
             if (line.isLast()) {
-                unfinished.remove(new WorkLine(false, line.pool(), line.due(), line.epoch()));
+                unfinished.remove(new WorkLine(false, line.job(), line.due(), line.epoch()));
                 finished++;
             } else {
                 unfinished.add(line);
             }
         }
-        unfinished.removeIf(run -> run.epoch() == epochs.get(run.pool())); // It may still be in progress.
+        unfinished.removeIf(run -> run.epoch() == epochs.get(run.job())); // It may still be in progress.
         await("a report of all work that was cut off").untilAsserted(() -> {
             collectReports(cli);
             assertThat(unfinished).allMatch(this::isReported);
@@ -129,7 +124,7 @@ final class LongWork {
 
     private boolean isReported(WorkLine run) {
         return reported.stream()
-                .anyMatch(runs -> runs.pool().equals(run.pool())
+                .anyMatch(runs -> runs.job().equals(run.job())
                         && !run.due().isBefore(runs.first())
                         && !run.due().isAfter(runs.last()));
     }

@@ -6,24 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
-import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.internal.job.JobAnnouncement;
-import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.client.internal.job.DeclaredJob;
+import dev.coordinator.client.internal.job.JobScheduler;
+import dev.coordinator.client.internal.job.ProgramRun;
+import dev.coordinator.client.internal.job.RunEnd;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobSchedule;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterCli.TerminalResult;
 import dev.coordinator.system.harness.ClusterCli.Typed;
 import dev.coordinator.system.harness.ClusterFixture;
-import dev.coordinator.time.Time;
+import dev.coordinator.v1.JobIncidentKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -194,23 +196,17 @@ class PoolCommandsIT {
         Membership host = join("nightly", "host-1");
         JobSchedule yearly = new JobSchedule.FixedDelay(Duration.ofDays(365), Duration.ofDays(365));
         JobDefinition job = new JobDefinition("backup", yearly, Duration.ofDays(1), false, "");
-        host.update(JobAnnouncement.addTo(host.member(), List.of(job)));
-        JobRunner runner = new JobRunner(job, warning -> {}, Time.system());
-        Epoch epoch = await("a primary")
-                .until(host::lease, Optional::isPresent)
-                .orElseThrow()
-                .epoch();
-        runner.advance(host, epoch).join();
-        runner.settle();
+        ProgramRun.Launcher fails = run -> {
+            run.record(new RunEnd(Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_FAILED), OptionalInt.of(7), "", false));
+            run.end();
+        };
+        JobScheduler.of(host).add(new DeclaredJob(job, Optional.empty(), Optional.empty(), () -> fails));
+        await("the record").untilAsserted(() -> terminal.expect(0, "Next run", "jobs", "show", "nightly"));
 
         terminal.expect(0, "Paused job backup", "jobs", "pause", "nightly", "--reason", "repair");
         terminal.expect(0, "Requested a run", "jobs", "run", "nightly", "backup");
-        await("the requested run").until(() -> {
-            runner.advance(host, epoch).join();
-            return runner.settle().isPresent();
-        });
-        runner.finish(host, epoch, 7).join();
-        terminal.expect(0, "repair.*host-1 .*failed +7", "jobs", "show", "nightly");
+        await("the requested run")
+                .untilAsserted(() -> terminal.expect(0, "repair.*host-1 .*failed +7", "jobs", "show", "nightly"));
         terminal.expect(0, "nightly +backup .*failed", "jobs", "--with-findings");
         terminal.expect(0, "not paused", "jobs", "resume", "nightly");
         terminal.expect(5, "job ", "jobs", "stop", "nightly");

@@ -101,10 +101,10 @@ final class StartChecksIT {
         awaitLog("c", "tell-monitor is not found in PATH");
         awaitLog("c", "saved in");
         Process d = cron("d", "tell-monitor start; echo saved in $COORDINATOR_EPOCH; tell-monitor end");
-        awaitOutput("may fail to start on c, d", "pool", "cron/jobs/report", "-o", "json");
+        awaitOutput("may fail to start on c, d", "pool", "cron/jobs", "-o", "json");
         long before = Math.max(longestSeries("c"), longestSeries("d"));
         await("further runs in one epoch").until(() -> Math.max(longestSeries("c"), longestSeries("d")) >= before + 3);
-        cluster.run("pool", "cron/jobs/report", "-o", "json");
+        cluster.run("pool", "cron/jobs", "-o", "json");
         assertThat(cluster.output()).doesNotContain("start-failed", "start-impossible");
 
         Process e = cron("e", "echo saved");

@@ -26,7 +26,7 @@ final class CommandColumns {
             WorkTrial.of("docker is refused until it is declared", CommandColumns::client, KNOWN_HARM_IS_REFUSED);
 
     static final List<WorkColumn> ALL = List.of(
-            WorkColumn.of("coordctl run", new Backup(false), "program")
+            WorkColumn.of("coordctl run", new Backup(), "program")
                     .with(failedWork("exited with 3"), HANDOVER, REFUSED_CLIENT)
                     .with(WorkTrial.of(
                             "a daemon keeps the lease until it has stopped",
@@ -36,8 +36,8 @@ final class CommandColumns {
                     .exempt(INTERRUPTED_JOB_IS_UNFINISHED, "it is no job")
                     .exempt(DUE_RUN_IS_DONE_OR_REPORTED, "it has no schedule")
                     .exempt(CALLER_LEARNS_OF_A_SKIP, "it has no caller"),
-            job("coordctl run --schedule", new Backup(false), "schedule").with(REFUSED_CLIENT),
-            job("coordctl cron", new Backup(true), "cron")
+            job("coordctl run --schedule", new Backup(), "schedule").with(REFUSED_CLIENT),
+            job("coordctl cron", new Backup(), "cron")
                     .with(WorkTrial.of(
                             "the check refuses a line that the usual crons run differently",
                             stage -> {
@@ -46,7 +46,7 @@ final class CommandColumns {
                             },
                             KNOWN_HARM_IS_REFUSED)));
 
-    private record Backup(boolean isInCrontab) implements WorkColumn.Program {
+    private record Backup() implements WorkColumn.Program {
 
         @Override
         public Launcher build(Path folder) {
@@ -61,11 +61,6 @@ final class CommandColumns {
         @Override
         public boolean usesHttp() {
             return false;
-        }
-
-        @Override
-        public String poolFor(String name) {
-            return isInCrontab ? name + "/backup" : name;
         }
     }
 

@@ -21,11 +21,6 @@ record WorkColumn(String title, Program program, String way, List<WorkTrial> tri
         Launcher build(Path folder) throws IOException, InterruptedException;
 
         boolean usesHttp();
-
-        /** The pool of the work, if the program receives this name. */
-        default String poolFor(String name) {
-            return name;
-        }
     }
 
     static WorkColumn of(String title, Program program, String way) {

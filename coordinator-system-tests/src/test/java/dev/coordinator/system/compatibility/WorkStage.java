@@ -42,7 +42,7 @@ final class WorkStage implements AutoCloseable {
         this.launcher = launcher;
         this.folder = folder;
         this.name = String.valueOf(folder.getFileName());
-        this.pool = column.program().poolFor(name).replace("/", "%2F");
+        this.pool = name.replace("/", "%2F");
     }
 
     /** Starts the program with the arguments {@code WAY POOL NODE}, and then these. */

@@ -51,7 +51,7 @@ public final class JobChannel {
     private JobReport delivered = current;
     private ReceivedRequests received = new ReceivedRequests(0, JobRequests.getDefaultInstance());
 
-    /** Of the jobs; 0 unless they were described all at once. */
+    /** Of the jobs; 0 until they are described. */
     private long revision;
 
     private long storedRevision;
@@ -67,12 +67,6 @@ public final class JobChannel {
     /** Returns the channel of a membership. That of an application's own implementation leads nowhere. */
     public static JobChannel of(Membership membership) {
         return membership instanceof Provider provider ? provider.jobChannel() : new JobChannel(report -> {});
-    }
-
-    public synchronized void describe(JobDescription job) {
-        if (!job.equals(jobs.put(job.getName(), job))) {
-            send();
-        }
     }
 
     /** Replaces all jobs. Reports then leave out a list that the cluster has stored, and responses leave out the records. */

@@ -1,6 +1,7 @@
 package dev.coordinator.client.internal.job;
 
 import com.google.protobuf.Timestamp;
+import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.job.internal.LostRuns;
 import dev.coordinator.job.internal.LostRuns.InterruptedRun;
 import dev.coordinator.job.internal.LostRuns.MissedRuns;
@@ -22,7 +23,16 @@ public final class JobIncidents {
         };
     }
 
-    public static JobIncident.Builder of(String job, JobIncidentKind kind, long due) {
+    /** Returns the message about a run that has not succeeded on this instance. */
+    public static JobIncident.Builder of(String job, long due, RunEnd end, String instance) {
+        JobIncident.Builder incident = of(job, end.incident().orElseThrow(), due)
+                .setInstanceId(instance)
+                .setErrorOutput(JobReportLimits.lastOf(end.errorOutput(), JobReportLimits.MAX_ERROR_OUTPUT));
+        end.exitStatus().ifPresent(incident::setExitStatus);
+        return incident;
+    }
+
+    private static JobIncident.Builder of(String job, JobIncidentKind kind, long due) {
         return JobIncident.newBuilder()
                 .setJob(job)
                 .setKind(kind)

@@ -44,6 +44,18 @@ public interface JobScheduler {
      */
     Registration add(DeclaredJob job);
 
+    /**
+     * Replaces all jobs at once, by at most 1,000 with valid and distinct names. Runs in progress finish.
+     *
+     * @param isComplete whether the pool should have no other job, so that the primary deletes all other records
+     */
+    void replaceAll(List<DeclaredJob> jobs, boolean isComplete);
+
+    void observe(JobObserver observer);
+
+    /** Sets whether the primary gives way for jobs that keep failing; the default is true. */
+    void setGivesWay(boolean givesWay);
+
     /** Begins a guarded call on this thread, which has no record; empty if no run is admitted now. */
     Optional<GuardedRun> admit(String name, Optional<Duration> timeLimit);
 

@@ -56,7 +56,8 @@ final class WorkReportParser {
                 .addAllFloatingIps(texts(host.getFloatingIpsList()))
                 .setOutsideGate(text(host.getOutsideGate()))
                 .addAllUndeclared(texts(host.getUndeclaredList()))
-                .setFailedHook(text(host.getFailedHook()));
+                .setFailedHook(text(host.getFailedHook()))
+                .setCrontab(text(host.getCrontab()));
         for (HostImage image : Iterables.limit(host.getImagesList(), MAX_ENTRIES)) {
             limited.addImagesBuilder()
                     .setName(text(image.getName()))

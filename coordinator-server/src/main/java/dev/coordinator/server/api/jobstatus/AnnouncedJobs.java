@@ -7,6 +7,7 @@ import dev.coordinator.lease.PoolJobs.LabelledInstance;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
+import dev.coordinator.server.api.work.WorkReports;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The jobs that the instances of a pool announce in their reports and labels; see {@code docs/reference/job-records.md}. */
@@ -26,6 +28,7 @@ final class AnnouncedJobs {
     private final List<Announcer> announcers = new ArrayList<>();
 
     private final Optional<Announcer> primary;
+    private final List<PoolView.InstanceView> hosts;
 
     /**
      * An instance with its announcement.
@@ -33,12 +36,7 @@ final class AnnouncedJobs {
      * @param isUnlisted whether it has jobs that it doesn't name
      */
     private record Announcer(
-            String id,
-            boolean live,
-            boolean isUnlisted,
-            Map<String, AnnouncedSchedule> jobs,
-            String file,
-            String zone) {
+            String id, boolean live, boolean isUnlisted, Map<String, AnnouncedSchedule> jobs, String file) {
 
         /** Such an instance may have any job, and follows no request. */
         boolean isSilent() {
@@ -51,6 +49,7 @@ final class AnnouncedJobs {
     }
 
     AnnouncedJobs(PoolView pool) {
+        hosts = pool.hosts();
         Map<InstanceId, ReportedJobs> reports = new HashMap<>();
         pool.jobs().reports().forEach(each -> reports.put(each.instance(), each.report()));
         // Most instances of a pool have the same text.
@@ -76,8 +75,7 @@ final class AnnouncedJobs {
                 instance.live(),
                 text.equals(JobLabels.UNLISTED),
                 text.isEmpty() ? schedules(report) : parsed.computeIfAbsent(text, JobLabels::parse),
-                labels.getOrDefault(JobLabels.FILE, ""),
-                labels.getOrDefault(JobLabels.ZONE, ""));
+                labels.getOrDefault(JobLabels.FILE, ""));
     }
 
     private static Map<String, AnnouncedSchedule> schedules(ReportedJobs report) {
@@ -90,9 +88,11 @@ final class AnnouncedJobs {
         return jobs;
     }
 
-    /** Names of the jobs of the live instances, those of the primary first. */
+    /** Names of the jobs of the live instances, those of the primary first. Beside a host of 2.0.0, a crontab has its jobs elsewhere. */
     Stream<String> names() {
-        return live().flatMap(each -> each.jobs().keySet().stream());
+        boolean isSpread =
+                live().anyMatch(each -> each.isSilent() && !each.file().isEmpty());
+        return live().filter(_ -> !isSpread).flatMap(each -> each.jobs().keySet().stream());
     }
 
     Optional<AnnouncedSchedule> schedule(String job) {
@@ -133,19 +133,18 @@ final class AnnouncedJobs {
                 .findFirst();
     }
 
-    /** Returns the first difference between the live instances that report a file, but no jobs. */
+    /** Returns how the crontabs of the live hosts differ. A changed command shows in no description of a job. */
     Optional<String> hostDifference() {
-        List<Announcer> hosts =
-                live().filter(each -> each.isSilent() && !each.file().isEmpty()).toList();
-        return hosts.stream()
-                .skip(1)
-                .flatMap(other -> {
-                    Announcer one = hosts.getFirst();
-                    return difference("files", one, one.file(), other, other.file())
-                            .or(() -> zoneDifference(one, one.zone(), other, other.zone()))
-                            .stream();
-                })
-                .findFirst();
+        Map<String, String> hostByFile = new LinkedHashMap<>();
+        hosts.forEach(host -> hostByFile.putIfAbsent(
+                WorkReports.hostOf(host.attributes()).getCrontab(), host.id().value()));
+        hostByFile.remove("");
+        return hostByFile.size() < 2
+                ? Optional.empty()
+                : Optional.of(hostByFile.entrySet().stream()
+                        .limit(2)
+                        .map(file -> "'" + file.getKey() + "' on " + file.getValue())
+                        .collect(Collectors.joining(", ", "the files differ: ", "")));
     }
 
     private static Optional<String> zoneDifference(Announcer one, String first, Announcer other, String second) {
@@ -158,8 +157,7 @@ final class AnnouncedJobs {
         AnnouncedSchedule first = one.jobs().getOrDefault(job, unknown);
         AnnouncedSchedule second = other.jobs().getOrDefault(job, unknown);
         return difference("schedules", one, first.text(), other, second.text())
-                .or(() -> zoneDifference(one, first.zone(), other, second.zone()))
-                .or(() -> difference("files", one, one.file(), other, other.file()));
+                .or(() -> zoneDifference(one, first.zone(), other, second.zone()));
     }
 
     private static Optional<String> difference(

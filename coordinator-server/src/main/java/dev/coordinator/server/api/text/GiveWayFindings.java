@@ -8,6 +8,7 @@ import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.WorkFacts.BrokenPart;
 import dev.coordinator.server.api.jobstatus.JobStatus;
+import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -31,11 +32,21 @@ record GiveWayFindings(PoolView pool, List<JobStatus> jobs, FindingList found) {
                 .findFirst()
                 .map(job -> "; to pause the job: coordctl jobs pause " + pool.name() + " " + job.name())
                 .orElse("");
-        found.problem(
-                PoolCheck.PART_FAILING,
-                "on " + primary + ", " + parts + "; " + outlook(view),
-                view.failingParts().size(),
-                "see the log of " + primary + ", and repair the cause" + pauseJob);
+        String text = "on " + primary + ", " + parts + "; " + outlook(view);
+        String remedy = "see the log of " + primary + ", and repair the cause" + pauseJob;
+        if (view.failingParts().stream().allMatch(this::isProblemOfItsJob)) {
+            found.warn(PoolCheck.PART_FAILING, text, remedy);
+        } else {
+            found.problem(PoolCheck.PART_FAILING, text, view.failingParts().size(), remedy);
+        }
+    }
+
+    /** One cause is one problem. */
+    private boolean isProblemOfItsJob(BrokenPart part) {
+        return part.isJob()
+                && jobs.stream()
+                        .anyMatch(job -> job.name().equals(part.name())
+                                && job.ofLastRun().contains(JobTrouble.FAILED));
     }
 
     private String outlook(GiveWayView view) {

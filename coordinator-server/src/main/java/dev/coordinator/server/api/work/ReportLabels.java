@@ -36,6 +36,9 @@ public final class ReportLabels {
     /** The number of the {@link WorkKind}. Hosts of 2.0.0 don't send it. */
     private static final String KIND = "coordinator/kind";
 
+    /** Not {@link #JOB_FILE}, because a host of 2.0.0 names its jobs as a primary with that label does. */
+    private static final String CRONTAB = "coordinator/crontab";
+
     private static final Splitter WORDS = Splitter.on(' ').omitEmptyStrings();
 
     private ReportLabels() {}
@@ -55,7 +58,8 @@ public final class ReportLabels {
                 .addAllFloatingIps(WORDS.split(label.apply(FLOATING_IPS)))
                 .setOutsideGate(label.apply(OUTSIDE_GATE))
                 .addAllUndeclared(WORDS.split(label.apply(UNDECLARED)))
-                .setFailedHook(label.apply(HOOK_FAILED));
+                .setFailedHook(label.apply(HOOK_FAILED))
+                .setCrontab(attributes.labels().getOrDefault(CRONTAB, label.apply(JOB_FILE)));
         Map<String, String> contents = byName(label.apply(IMAGE_CONTENTS));
         byName(label.apply(IMAGES))
                 .forEach((name, id) ->
@@ -121,6 +125,7 @@ public final class ReportLabels {
                         ? host.getKilled().getEpoch() + " " + host.getKilled().getText()
                         : "");
         labels.put(HOOK_FAILED, host.getFailedHook());
+        labels.put(CRONTAB, host.getCrontab());
         labels.values().removeIf(String::isEmpty);
         labels.putAll(attributes.labels());
         return attributes.withLabels(labels).withWork(attributes.work().withHost(InstanceAttributes.Info.NONE));

@@ -1,11 +1,11 @@
-package dev.coordinator.host.run;
+package dev.coordinator.host.startcheck;
 
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
 
 /** Listener of an instance that has no work. */
-final class IdleListener implements PrimaryListener {
+public final class IdleListener implements PrimaryListener {
 
     @Override
     public void onPrimary(Epoch epoch) {}
