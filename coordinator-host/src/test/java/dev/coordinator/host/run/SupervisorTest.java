@@ -13,6 +13,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
 import dev.coordinator.command.UsageException;
+import dev.coordinator.host.guard.Daemons;
 import dev.coordinator.host.guard.ProcessSpec;
 import dev.coordinator.host.guard.SignalScope;
 import dev.coordinator.host.guard.StopBudgets;
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The supervisor under fake leases. */
 @Timeout(180)
@@ -204,6 +207,24 @@ class SupervisorTest {
                 .doesNotContain("within 0ms");
     }
 
+    @ParameterizedTest
+    @FullTier(REAL_PROGRAM)
+    @CsvSource(delimiter = '|', textBlock = """
+            setsid -f sleep 600          | 1
+            nohup sleep 600 >/dev/null & | 1
+            setsid -f sleep 600; exit 7  | 7
+            sleep 0.05 &                 | 0
+            """)
+    void aProgramWhoseDaemonHadToBeStoppedHasFailed(String script, int status) {
+        Supervisor supervisor = supervisor(script, Duration.ofSeconds(1), Time.system());
+
+        assertThat(supervise(supervisor, () -> Duration.ofMinutes(1)))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(status);
+        assertThat(String.join("\n", term).contains("The program has failed, because it has left"))
+                .isEqualTo(status == 1);
+    }
+
     @Test
     void aRejectionByTheClusterEndsTheSupervisor() {
         Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), time);
@@ -305,7 +326,8 @@ class SupervisorTest {
 
     /** Supervisor of a program that first records its process id. */
     private Supervisor supervisor(String script, StopBudgets budget, Time source) {
-        ProcessSpec program = ProcessSpec.shellCommand("echo $$ >>'" + started() + "'; " + script, Map.of());
+        ProcessSpec program = ProcessSpec.shellCommand("echo $$ >>'" + started() + "'; " + script, Map.of())
+                .withDaemons(Daemons.STOP);
         RestartPolicy never = new RestartPolicy(
                 RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault());
         RunConfig runConfig = new RunConfig(

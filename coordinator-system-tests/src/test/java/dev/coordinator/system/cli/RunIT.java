@@ -26,8 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * {@code coordctl run} while it, its program or the nodes are killed or suspended, observed by what the programs write.
@@ -260,30 +258,6 @@ class RunIT {
                         .content()
                         .containsOnlyOnce("The on-primary hook has left processes behind"));
         stop(coordctl, 3);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            setsid -f sleep 600             | 1
-            nohup sleep 600 >/dev/null &    | 1
-            setsid -f sleep 600; exit 7     | 7
-            sleep 0.05 &                    | 0
-            """)
-    void aProgramWhoseDaemonHadToBeStoppedHasFailed(String script, int status) throws Exception {
-        Process coordctl = cluster.start(
-                "run-a.log",
-                "run",
-                "--pool=" + pool,
-                "--id=a",
-                "--state-dir=" + cluster.state(),
-                "--",
-                "sh",
-                "-c",
-                script);
-
-        assertThat(coordctl.waitFor()).isEqualTo(status);
-        assertThat(Files.readString(cluster.file("run-a.log")).contains("The program has failed, because it has left"))
-                .isEqualTo(status == 1);
     }
 
     private void awaitFinding(String text) {
