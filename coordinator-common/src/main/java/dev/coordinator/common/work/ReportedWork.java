@@ -14,6 +14,9 @@ import java.util.Optional;
 /** Reader of what an instance reports about its work. Commands and findings share it, so that their verdicts agree. */
 public record ReportedWork(Instance instance) {
 
+    /** Among the undeclared risks of a host: it has a second unit in the pool. That can't be declared. */
+    public static final String MIXED_WORK = "mixed-work";
+
     private static final long MAX_START_MILLIS = Duration.ofDays(365).toMillis();
 
     /** Names a group for people: "mosquitto.service", or "the group (192.0.2.10, nginx.service)". */

@@ -1,5 +1,7 @@
 package dev.coordinator.host.cron;
 
+import java.util.function.BiConsumer;
+import java.util.Collection;
 import com.google.common.collect.Sets;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Coordinator;
@@ -40,6 +42,7 @@ final class CrontabFollower implements JobSupply {
     private final CrontabSet crontabs;
     private final FollowedCrontab.Reader reader;
     private final Optional<RecordedJobs> formerPools;
+    private final BiConsumer<Collection<JobSpec>, Membership> inspection;
     private final CronLog log;
     private final Time time;
     private final Semaphore wakeUps = new Semaphore(0);
@@ -50,12 +53,13 @@ final class CrontabFollower implements JobSupply {
     CrontabFollower(
             CrontabSet crontabs,
             FollowedCrontab.Reader reader,
-            Optional<RecordedJobs> formerPools,
+            Optional<RecordedJobs> formerPools, BiConsumer<Collection<JobSpec>, Membership> inspection,
             CronLog log,
             Time time) {
         this.crontabs = crontabs;
         this.reader = reader;
         this.formerPools = formerPools;
+        this.inspection = inspection;
         this.log = log;
         this.time = time;
     }
@@ -135,6 +139,7 @@ final class CrontabFollower implements JobSupply {
                 hasChanged = false;
                 suppliedKeys = jobs.keySet();
                 receiver.replace(List.copyOf(jobs.values()), crontabs.isComplete());
+                inspection.accept(jobs.values(), membership);
             }
             if (held.isPresent() && !mayRun) {
                 beginTerm(held.get());

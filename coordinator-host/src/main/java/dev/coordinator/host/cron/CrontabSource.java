@@ -46,6 +46,8 @@ public final class CrontabSource {
     /** A pipe can be read only once, so there is one for all methods. */
     private final CrontabFile file;
 
+    private final DelegatingJobs delegating = new DelegatingJobs();
+
     /** What was checked last. */
     private Optional<Crontab> checked = Optional.empty();
 
@@ -81,21 +83,22 @@ public final class CrontabSource {
      * Returns the jobs of a crontab that has its own pool.
      *
      * @param earlierPools those that this instance has joined on this host before
+     * @param declared the values of {@code --accept}
      */
-    public JobSupply follow(List<String> earlierPools) {
-        return follower(earlierPools, Optional.of(recorded));
+    public JobSupply follow(List<String> earlierPools, List<String> declared) {
+        return follower(earlierPools, Optional.of(recorded), () -> declared);
     }
 
     /** Returns the jobs of a crontab in the pool of a group. */
-    public JobSupply followInGroup() {
-        return follower(List.of(), Optional.empty());
+    public JobSupply followInGroup(Supplier<List<String>> declared) {
+        return follower(List.of(), Optional.empty(), declared);
     }
 
-    private JobSupply follower(List<String> earlierPools, Optional<RecordedJobs> formerPools) {
+    private JobSupply follower(List<String> earlierPools, Optional<RecordedJobs> formerPools, Supplier<List<String>> declared) {
         return new CrontabFollower(
                 new CrontabSet(file, specs, log, context.time()),
                 reader(this::recordedNames, earlierPools),
-                formerPools,
+                formerPools, (jobs, membership) -> delegating.report(jobs, declared.get(), membership),
                 log,
                 context.time());
     }
@@ -139,7 +142,13 @@ public final class CrontabSource {
             throw new UsageException(file + ": " + crontab.describeRejections() + ".");
         }
         checked = Optional.of(crontab);
+        delegating.inspect(crontab);
         return true;
+    }
+
+    /** The risks of the jobs that were checked or read last. */
+    public List<Risk> risks() {
+        return delegating.risks();
     }
 
     /**
@@ -192,6 +201,7 @@ public final class CrontabSource {
             throw new UsageException(path + ": " + CrontabSet.tooMany(all.jobs().size()) + ".");
         }
         checked = Optional.of(all);
+        delegating.inspect(all);
         CrontabListing listing = new CrontabListing(all, specs, context.time().instant());
         context.printResult(listing::json, () -> context.print(listing.text()));
     }

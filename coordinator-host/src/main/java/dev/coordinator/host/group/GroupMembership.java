@@ -110,7 +110,7 @@ final class GroupMembership {
                 .findFirst()
                 .orElse("");
         reporter.updateHost(host -> host.clearMembers()
-                .addAllMembers(group.subjects())
+                .addAllMembers(group.reportedMembers())
                 .clearFloatingIps()
                 .addAllFloatingIps(addresses)
                 .clearImages()

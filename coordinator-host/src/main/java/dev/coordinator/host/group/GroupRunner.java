@@ -1,5 +1,6 @@
 package dev.coordinator.host.group;
 
+import java.util.function.Supplier;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.Futures;
@@ -108,14 +109,14 @@ public final class GroupRunner implements SupervisedWork {
     public static GroupRunner of(
             GuardedService guarded,
             GroupChecks checks,
-            List<Risk> risksOfOptions,
+            Supplier<List<String>> otherRisks,
             Optional<UnitNotifier> unit,
             Consumer<String> reporter,
             Consumer<String> alerts,
             Consumer<Throwable> onCrash,
             Time time) {
         GroupHost host = new SystemdGroupHost(
-                guarded, checks.preference(), risksOfOptions, unit.map(UnitNotifier::libc), reporter);
+                guarded, checks.preference(), otherRisks, unit.map(UnitNotifier::libc), reporter);
         Runnable onLook = () -> unit.ifPresent(UnitNotifier::refresh);
         return new GroupRunner(guarded.service(), host, checks, alerts, onLook, onCrash, time);
     }

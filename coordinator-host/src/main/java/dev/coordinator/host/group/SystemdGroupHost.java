@@ -1,5 +1,6 @@
 package dev.coordinator.host.group;
 
+import java.util.function.Supplier;
 import dev.coordinator.command.Risk;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.compose.ComposeProject;
@@ -34,7 +35,7 @@ final class SystemdGroupHost implements GroupHost {
 
     private final GuardedService guarded;
     private final Optional<HealthChecker> preference;
-    private final List<Risk> risksOfOptions;
+    private final Supplier<List<String>> otherRisks;
     private final Optional<NativeLibc> libc;
     private final Consumer<String> reporter;
 
@@ -49,11 +50,11 @@ final class SystemdGroupHost implements GroupHost {
     SystemdGroupHost(
             GuardedService guarded,
             Optional<HealthChecker> preference,
-            List<Risk> risksOfOptions,
+            Supplier<List<String>> otherRisks,
             Optional<NativeLibc> libc,
             Consumer<String> reporter) {
         this.libc = libc;
-        this.risksOfOptions = risksOfOptions;
+        this.otherRisks = otherRisks;
         this.guarded = guarded;
         this.preference = preference;
         this.reporter = reporter;
@@ -152,8 +153,7 @@ final class SystemdGroupHost implements GroupHost {
     public Optional<List<String>> undeclaredRisks() {
         try {
             List<String> accepted = guarded.service().declarations();
-            return Optional.of(Stream.concat(guarded.service().risks(guarded.plan()).stream(), risksOfOptions.stream())
-                    .map(Risk::name)
+            return Optional.of(Stream.concat(guarded.service().risks(guarded.plan()).stream().map(Risk::name), otherRisks.get().stream())
                     .filter(name -> !accepted.contains(name))
                     .toList());
         } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {

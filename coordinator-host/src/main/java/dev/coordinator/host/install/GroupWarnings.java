@@ -59,7 +59,7 @@ final class GroupWarnings {
             throws IOException, InterruptedException {
         List<String> onPrimary = reportOfPrimary().getMembersList();
         if (!onPrimary.isEmpty()
-                && !onPrimary.equals(group.subjects())
+                && !onPrimary.equals(group.reportedMembers())
                 && replaced.stream().noneMatch(earlier -> earlier.gate().isOpen())) {
             warnings.add("The primary has installed " + SanitizedText.of(ReportedWork.subjectOf(onPrimary))
                     + ". Give all hosts the same members. Until then, doctor reports a problem.");

@@ -154,7 +154,7 @@ final class InstallationReader {
 
     private ManagedService inItsPool(ManagedService named) {
         String application = request.application();
-        return named.inPool(request.pool()
+        return named.withCrontab(request.work().crontab().isPresent()).inPool(request.pool()
                 .orElse(
                         named.name().equals(application)
                                 ? application
@@ -182,7 +182,7 @@ final class InstallationReader {
         if (givesWay) {
             requireRunnable(arguments.value("--health-command").orElse(""));
         }
-        Optional<PoolMember> member = memberOf(pool, arguments);
+        Optional<PoolMember> member = memberOf(UnitKind.SERVICE, pool, arguments);
         List<ManagedService> replaced = installed.replacedBy(group);
         LeaseSettings lease = leaseFor(group, arguments);
         EarlierDeclarations earlier = EarlierDeclarations.of(replaced, arguments.value("--on-standby"), host);
@@ -195,7 +195,7 @@ final class InstallationReader {
                 earlier.and(request.accepted()));
         GroupWarnings findings = new GroupWarnings(cluster, commands, inspected, arguments);
         warnings = findings.collect(request.file(), ownId(arguments), lease, replaced);
-        List<Risk> found = findings.risks();
+        List<Risk> found = Stream.concat(findings.risks().stream(), risks.stream()).toList();
         risks = found.stream()
                 .filter(risk -> !earlier.names().contains(risk.name()))
                 .toList();
@@ -280,7 +280,7 @@ final class InstallationReader {
                         UnitSettings.wordsOf(host.read(unit.settingsFile()).orElse(""), COMMAND))) {
             arguments = runArguments(pool, programOptions(unit, request.accepted()), this::hostName);
         }
-        Installation program = installation(unit, arguments, memberOf(pool, arguments), Optional.empty());
+        Installation program = installation(unit, arguments, memberOf(UnitKind.PROGRAM, pool, arguments), Optional.empty());
         program.settings().setWords(COMMAND, command);
         return program;
     }
@@ -321,6 +321,7 @@ final class InstallationReader {
         DaemonArguments arguments = DaemonArguments.parse(new CommandLine(run).setStopAtPositional(true), words);
         arguments.requireNone("--state-dir", "--stdin");
         cluster.printToStandardError(run::validate);
+        risks = run.risksOfJobs();
         return arguments;
     }
 
@@ -328,12 +329,13 @@ final class InstallationReader {
         return accepted.stream().map(name -> EarlierDeclarations.OPTION + name).toList();
     }
 
-    private Optional<PoolMember> memberOf(String pool, DaemonArguments arguments) {
+    private Optional<PoolMember> memberOf(UnitKind kind, String pool, DaemonArguments arguments) {
         if (!isPermitted(pool)) {
             throw new UsageException("The token of " + request.application() + " may not use the pool " + pool
                     + ". Choose another pool, or allow it with: coordctl setup FOLDER --app '" + request.application()
                     + "=POOLS' --push");
         }
+        SharedPool.requireOneKind(kind, pool, cluster.withCluster(client -> PoolQueries.unlessMissing(() -> PoolQueries.instances(client, pool)).orElse(List.of())));
         return Optional.of(new PoolMember(pool, arguments.value("--id").orElseGet(this::hostName)));
     }
 
@@ -361,7 +363,7 @@ final class InstallationReader {
         DaemonArguments arguments = DaemonArguments.parse(new CommandLine(check), words);
         arguments.requireNone("--state-dir", "--wait-for-jobs");
         cluster.printToStandardError(check::validate);
-        Optional<PoolMember> member = memberOf(arguments.value("--pool-prefix").orElseThrow(), arguments);
+        Optional<PoolMember> member = memberOf(UnitKind.CRONTAB, arguments.value("--pool-prefix").orElseThrow(), arguments);
         Installation wanted = installation(unit, arguments, member, Optional.empty());
         if (isFirst(wanted)) {
             check.requireOwnPrefix();

@@ -156,6 +156,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                     .rootIfKnown(context)
                     .map(root -> StateDirectory.poolsOf(root, member.instanceId()))
                     .orElse(List.of()));
+            accept.require(crontab.risks());
             checked = Optional.of(crontab);
             return 0;
         }
@@ -211,15 +212,16 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         String id = member.instanceId();
         List<String> earlierPools = StateDirectory.poolsOf(stateRoot(), id);
         if (!earlierPools.contains(pool) && crontab.requireSomeJob() && !FailedUnit.isShippedUnit(context)) {
+            accept.require(crontab.risks());
             requireNoOtherFile(crontab);
         }
         Path root = StateRoots.of(context).usable(stateRoot(), pool, id, log::report);
-        HostReport host = UnitReport.of(WorkKind.WORK_KIND_CRONTAB, context).build();
+        HostReport host = UnitReport.of(WorkKind.WORK_KIND_CRONTAB, context).addAllUndeclared(UnitsOfPool.undeclared(context.root(), pool)).build();
         try (StartChecker checker = new StartChecker(context.time());
                 StateDirectory directory = StateDirectory.open(root, pool, id, log::report)) {
             return new RunExecution(context, member, directory, Optional.empty(), Optional.empty(), log::report)
                     .execute(
-                            runConfig(crontab.follow(earlierPools), member, directory, checker, log),
+                            runConfig(crontab.follow(earlierPools, accept.names()), member, directory, checker, log),
                             host,
                             Optional.empty(),
                             log::alert);

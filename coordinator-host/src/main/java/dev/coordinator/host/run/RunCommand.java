@@ -1,5 +1,6 @@
 package dev.coordinator.host.run;
 
+import java.io.IOException;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.Member;
@@ -242,13 +243,34 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         }
     }
 
+    /** Those of a group's crontab, after {@link #validate}. A group has its declarations in a file. */
+    public List<Risk> risksOfJobs() {
+        return crontab.get().map(CrontabSource::risks).orElse(List.of());
+    }
+
+    private List<String> declarationsOfGroup() {
+        try {
+            return service.orElseThrow().service().declarations();
+        } catch (IOException unreadable) {
+            return List.of();
+        }
+    }
+
+    /** The risks of a group that don't come from its members. */
+    private List<String> otherRisksOfGroup() {
+        List<String> names = new ArrayList<>(UnitsOfPool.undeclared(context.root(), pool));
+        options.onStandby(Map.of()).ifPresent(_ -> names.add(ServiceOptions.RISK_OF_STANDBY_HOOK.name()));
+        risksOfJobs().forEach(risk -> names.add(risk.name()));
+        return names;
+    }
+
     private List<Risk> risks() {
         return DelegatedWork.riskOf(command).stream().toList();
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
         Optional<ManagedService> named =
-                serviceOptions.service(context.root(), commands).map(group -> group.inPool(pool));
+                serviceOptions.service(context.root(), commands).map(group -> group.inPool(pool).withCrontab(scheduleOptions.hasCrontab()));
         if (named.isPresent() != command.isEmpty()) {
             throw new UsageException(
                     named.isEmpty()
@@ -286,7 +308,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private HostReport hostReport() {
         return UnitReport.of(service.isPresent() ? WorkKind.WORK_KIND_GROUP : WorkKind.WORK_KIND_PROGRAM, context)
-                .addAllUndeclared(
+                .addAllUndeclared(UnitsOfPool.undeclared(context.root(), pool)).addAllUndeclared(
                         accept.undeclared(risks()).stream().map(Risk::name).toList())
                 .build();
     }
@@ -408,7 +430,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                         scheduleOptions.timeLimit(),
                         0,
                         List.of())))
-                .or(() -> crontab.get().map(CrontabSource::followInGroup))
+                .or(() -> crontab.get().map(source -> source.followInGroup(this::declarationsOfGroup)))
                 .map(supply -> new HostJobs(
                         supply, role, environment, readiness, this::report, log.get()::alert, context.time()));
     }
@@ -441,7 +463,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         return GroupRunner.of(
                 service.get(),
                 new GroupChecks(preference, liveness, readiness),
-                options.onStandby(Map.of()).isPresent() ? List.of(ServiceOptions.RISK_OF_STANDBY_HOOK) : List.of(),
+                this::otherRisksOfGroup,
                 unit,
                 this::report,
                 log.get()::alert,

@@ -1,5 +1,6 @@
 package dev.coordinator.host.service;
 
+import java.util.stream.Stream;
 import static java.util.Objects.requireNonNull;
 
 import dev.coordinator.command.Risk;
@@ -22,12 +23,18 @@ public final class ManagedService {
     private final List<GroupMember> members;
     private final Path root;
     private final HostCommands commands;
+    private final boolean hasCrontab;
 
     /** It doesn't change until the next boot. */
     private volatile Optional<CgroupTree> knownCgroups = Optional.empty();
 
     /** @param members in the order of their start, so the addresses come first */
     public ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands) {
+        this(pool, members, root, commands, false);
+    }
+
+    private ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands, boolean hasCrontab) {
+        this.hasCrontab = hasCrontab;
         this.pool = pool;
         this.members = List.copyOf(members);
         this.root = root;
@@ -36,7 +43,17 @@ public final class ManagedService {
 
     /** Returns the same group for a pool, from which a group of several takes the names of its files. */
     public ManagedService inPool(String name) {
-        return new ManagedService(name, members, root, commands);
+        return new ManagedService(name, members, root, commands, hasCrontab);
+    }
+
+    /** A crontab needs no gate and no start, so it is only among the {@link #reportedMembers}. */
+    public ManagedService withCrontab(boolean has) {
+        return new ManagedService(pool, members, root, commands, has);
+    }
+
+    /** What all hosts of the pool must have in common. */
+    public List<String> reportedMembers() {
+        return hasCrontab ? Stream.concat(subjects().stream(), Stream.of("a crontab")).toList() : subjects();
     }
 
     public String pool() {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
@@ -79,6 +80,11 @@ record HostFindings(PoolView pool, FindingList found) {
     /** The findings that come from a {@link HostReport}. */
     void checkReports(long wallMillis) {
         checkStartOfGroup(wallMillis);
+        MixedWork.among(pool.hosts())
+                .ifPresent(text -> found.problem(
+                        PoolCheck.MIXED_WORK,
+                        "two kinds of work share the pool, so only one of them runs: " + text,
+                        "uninstall one of them on all hosts, and install it in another pool; then restart the other"));
         List<String> gaps = textsOfHosts(HostReport::getOutsideGate);
         if (!gaps.isEmpty()) {
             found.problem(
@@ -106,7 +112,7 @@ record HostFindings(PoolView pool, FindingList found) {
                     "a hook has failed " + joined(hooks),
                     "see the log of coordctl there; this finding ends with that host's next term, or a restart of its coordctl");
         }
-        List<String> risks = textsOfHosts(host -> String.join(" ", host.getUndeclaredList()));
+        List<String> risks = textsOfHosts(host -> host.getUndeclaredList().stream().filter(risk -> !risk.equals(ReportedWork.MIXED_WORK)).collect(Collectors.joining(" ")));
         if (!risks.isEmpty()) {
             found.problem(
                     PoolCheck.UNDECLARED,

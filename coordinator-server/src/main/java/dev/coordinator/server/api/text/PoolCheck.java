@@ -9,6 +9,7 @@ enum PoolCheck {
     KEEPS_FAILING(1, "keeps-failing", "keeps failing"),
     HOSTS_STOPPED(1, "hosts-stopped", "no host runs"),
     DUAL_CLAIM(2, "dual-claim", "dual claim"),
+    MIXED_WORK(2, "mixed-work", "two kinds of work"),
     DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
     PROCESS_SURVIVES(3, "process-survives", "process survives"),
     RAN_ON_STANDBY(3, "ran-on-standby", "ran on a standby"),

@@ -218,6 +218,25 @@ final class HostFindingsTest {
     }
 
     @Test
+    void twoKindsOfWorkInOnePoolAreAProblem() {
+        describe("a", group());
+        describe("b", HostReport.newBuilder().setInstalled(true));
+        assertThat(checks()).doesNotContain("mixed-work");
+
+        describe("b", HostReport.newBuilder().setKind(WorkKind.WORK_KIND_CRONTAB));
+
+        assertThat(finding("mixed-work").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(finding("mixed-work").getText()).endsWith("a has a group, and b has a crontab");
+    }
+
+    @Test
+    void soAreTwoUnitsOfOneHost() {
+        describe("a", group().addUndeclared("mixed-work"));
+
+        assertThat(checks()).contains("mixed-work").doesNotContain("undeclared");
+    }
+
+    @Test
     void aRiskIsAProblemUntilItIsDeclared() {
         describe("a", group().addUndeclared("timer=report.timer"));
         assertThat(finding("undeclared").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
