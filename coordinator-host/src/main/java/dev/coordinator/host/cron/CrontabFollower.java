@@ -1,7 +1,5 @@
 package dev.coordinator.host.cron;
 
-import java.util.function.BiConsumer;
-import java.util.Collection;
 import com.google.common.collect.Sets;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Coordinator;
@@ -18,12 +16,14 @@ import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 
 /**
  * Supply of the jobs of a crontab: reads it each second, and reports what is wrong with it. It has a thread of its own, because a
@@ -53,7 +53,8 @@ final class CrontabFollower implements JobSupply {
     CrontabFollower(
             CrontabSet crontabs,
             FollowedCrontab.Reader reader,
-            Optional<RecordedJobs> formerPools, BiConsumer<Collection<JobSpec>, Membership> inspection,
+            Optional<RecordedJobs> formerPools,
+            BiConsumer<Collection<JobSpec>, Membership> inspection,
             CronLog log,
             Time time) {
         this.crontabs = crontabs;

@@ -94,11 +94,13 @@ public final class CrontabSource {
         return follower(List.of(), Optional.empty(), declared);
     }
 
-    private JobSupply follower(List<String> earlierPools, Optional<RecordedJobs> formerPools, Supplier<List<String>> declared) {
+    private JobSupply follower(
+            List<String> earlierPools, Optional<RecordedJobs> formerPools, Supplier<List<String>> declared) {
         return new CrontabFollower(
                 new CrontabSet(file, specs, log, context.time()),
                 reader(this::recordedNames, earlierPools),
-                formerPools, (jobs, membership) -> delegating.report(jobs, declared.get(), membership),
+                formerPools,
+                (jobs, membership) -> delegating.report(jobs, declared.get(), membership),
                 log,
                 context.time());
     }

@@ -26,7 +26,8 @@ final class DelegatingJobs {
 
     void inspect(Crontab crontab) {
         risks = crontab.jobs().entrySet().stream()
-                .flatMap(job -> riskOf(CrontabSet.jobName(job.getKey()), job.getValue().command()).stream())
+                .flatMap(job ->
+                        riskOf(CrontabSet.jobName(job.getKey()), job.getValue().command()).stream())
                 .toList();
     }
 

@@ -1,6 +1,5 @@
 package dev.coordinator.host.group;
 
-import java.util.function.Supplier;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.Futures;
@@ -8,7 +7,6 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.MembershipChanges;
-import dev.coordinator.command.Risk;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.compose.ComposeProject;
 import dev.coordinator.host.group.GroupEffect.AskMember;
@@ -55,6 +53,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Loop that runs the {@link GroupStateMachine}. Each command has a thread beside the loop, because it may hang. Nothing blocks
@@ -115,8 +114,8 @@ public final class GroupRunner implements SupervisedWork {
             Consumer<String> alerts,
             Consumer<Throwable> onCrash,
             Time time) {
-        GroupHost host = new SystemdGroupHost(
-                guarded, checks.preference(), otherRisks, unit.map(UnitNotifier::libc), reporter);
+        GroupHost host =
+                new SystemdGroupHost(guarded, checks.preference(), otherRisks, unit.map(UnitNotifier::libc), reporter);
         Runnable onLook = () -> unit.ifPresent(UnitNotifier::refresh);
         return new GroupRunner(guarded.service(), host, checks, alerts, onLook, onCrash, time);
     }

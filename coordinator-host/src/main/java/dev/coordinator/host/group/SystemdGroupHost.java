@@ -1,6 +1,5 @@
 package dev.coordinator.host.group;
 
-import java.util.function.Supplier;
 import dev.coordinator.command.Risk;
 import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.host.compose.ComposeProject;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The real host of a group, with systemd and the engines of containers. */
@@ -153,7 +153,8 @@ final class SystemdGroupHost implements GroupHost {
     public Optional<List<String>> undeclaredRisks() {
         try {
             List<String> accepted = guarded.service().declarations();
-            return Optional.of(Stream.concat(guarded.service().risks(guarded.plan()).stream().map(Risk::name), otherRisks.get().stream())
+            return Optional.of(Stream.concat(
+                            guarded.service().risks(guarded.plan()).stream().map(Risk::name), otherRisks.get().stream())
                     .filter(name -> !accepted.contains(name))
                     .toList());
         } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {

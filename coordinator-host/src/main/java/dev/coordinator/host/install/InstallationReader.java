@@ -154,11 +154,12 @@ final class InstallationReader {
 
     private ManagedService inItsPool(ManagedService named) {
         String application = request.application();
-        return named.withCrontab(request.work().crontab().isPresent()).inPool(request.pool()
-                .orElse(
-                        named.name().equals(application)
-                                ? application
-                                : application + "/" + named.name().replaceAll("[^\\w.:-]", "_")));
+        return named.withCrontab(request.work().crontab().isPresent())
+                .inPool(request.pool()
+                        .orElse(
+                                named.name().equals(application)
+                                        ? application
+                                        : application + "/" + named.name().replaceAll("[^\\w.:-]", "_")));
     }
 
     private Installation service(ManagedService named) throws IOException, InterruptedException {
@@ -195,7 +196,8 @@ final class InstallationReader {
                 earlier.and(request.accepted()));
         GroupWarnings findings = new GroupWarnings(cluster, commands, inspected, arguments);
         warnings = findings.collect(request.file(), ownId(arguments), lease, replaced);
-        List<Risk> found = Stream.concat(findings.risks().stream(), risks.stream()).toList();
+        List<Risk> found =
+                Stream.concat(findings.risks().stream(), risks.stream()).toList();
         risks = found.stream()
                 .filter(risk -> !earlier.names().contains(risk.name()))
                 .toList();
@@ -280,7 +282,8 @@ final class InstallationReader {
                         UnitSettings.wordsOf(host.read(unit.settingsFile()).orElse(""), COMMAND))) {
             arguments = runArguments(pool, programOptions(unit, request.accepted()), this::hostName);
         }
-        Installation program = installation(unit, arguments, memberOf(UnitKind.PROGRAM, pool, arguments), Optional.empty());
+        Installation program =
+                installation(unit, arguments, memberOf(UnitKind.PROGRAM, pool, arguments), Optional.empty());
         program.settings().setWords(COMMAND, command);
         return program;
     }
@@ -335,7 +338,11 @@ final class InstallationReader {
                     + ". Choose another pool, or allow it with: coordctl setup FOLDER --app '" + request.application()
                     + "=POOLS' --push");
         }
-        SharedPool.requireOneKind(kind, pool, cluster.withCluster(client -> PoolQueries.unlessMissing(() -> PoolQueries.instances(client, pool)).orElse(List.of())));
+        SharedPool.requireOneKind(
+                kind,
+                pool,
+                cluster.withCluster(client -> PoolQueries.unlessMissing(() -> PoolQueries.instances(client, pool))
+                        .orElse(List.of())));
         return Optional.of(new PoolMember(pool, arguments.value("--id").orElseGet(this::hostName)));
     }
 
@@ -363,7 +370,8 @@ final class InstallationReader {
         DaemonArguments arguments = DaemonArguments.parse(new CommandLine(check), words);
         arguments.requireNone("--state-dir", "--wait-for-jobs");
         cluster.printToStandardError(check::validate);
-        Optional<PoolMember> member = memberOf(UnitKind.CRONTAB, arguments.value("--pool-prefix").orElseThrow(), arguments);
+        Optional<PoolMember> member =
+                memberOf(UnitKind.CRONTAB, arguments.value("--pool-prefix").orElseThrow(), arguments);
         Installation wanted = installation(unit, arguments, member, Optional.empty());
         if (isFirst(wanted)) {
             check.requireOwnPrefix();

@@ -216,7 +216,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
             requireNoOtherFile(crontab);
         }
         Path root = StateRoots.of(context).usable(stateRoot(), pool, id, log::report);
-        HostReport host = UnitReport.of(WorkKind.WORK_KIND_CRONTAB, context).addAllUndeclared(UnitsOfPool.undeclared(context.root(), pool)).build();
+        HostReport host = UnitReport.of(WorkKind.WORK_KIND_CRONTAB, context)
+                .addAllUndeclared(UnitsOfPool.undeclared(context.root(), pool))
+                .build();
         try (StartChecker checker = new StartChecker(context.time());
                 StateDirectory directory = StateDirectory.open(root, pool, id, log::report)) {
             return new RunExecution(context, member, directory, Optional.empty(), Optional.empty(), log::report)

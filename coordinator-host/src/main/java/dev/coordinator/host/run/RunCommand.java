@@ -1,6 +1,5 @@
 package dev.coordinator.host.run;
 
-import java.io.IOException;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import dev.coordinator.client.Member;
@@ -53,6 +52,7 @@ import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.v1.HostReport;
 import dev.coordinator.v1.JobSource;
 import dev.coordinator.v1.WorkKind;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -269,8 +269,9 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
-        Optional<ManagedService> named =
-                serviceOptions.service(context.root(), commands).map(group -> group.inPool(pool).withCrontab(scheduleOptions.hasCrontab()));
+        Optional<ManagedService> named = serviceOptions
+                .service(context.root(), commands)
+                .map(group -> group.inPool(pool).withCrontab(scheduleOptions.hasCrontab()));
         if (named.isPresent() != command.isEmpty()) {
             throw new UsageException(
                     named.isEmpty()
@@ -308,7 +309,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private HostReport hostReport() {
         return UnitReport.of(service.isPresent() ? WorkKind.WORK_KIND_GROUP : WorkKind.WORK_KIND_PROGRAM, context)
-                .addAllUndeclared(UnitsOfPool.undeclared(context.root(), pool)).addAllUndeclared(
+                .addAllUndeclared(UnitsOfPool.undeclared(context.root(), pool))
+                .addAllUndeclared(
                         accept.undeclared(risks()).stream().map(Risk::name).toList())
                 .build();
     }

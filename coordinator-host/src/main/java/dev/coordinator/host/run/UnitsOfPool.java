@@ -20,11 +20,13 @@ final class UnitsOfPool {
 
     /** Returns what the host reports as undeclared. */
     static List<String> undeclared(Path root, String pool) {
-        Pattern setting = Pattern.compile("(?m)(^COORDINATOR_POOL=|--pool-prefix=)" + Pattern.quote(pool) + "(?![^\"\\s])");
+        Pattern setting =
+                Pattern.compile("(?m)(^COORDINATOR_POOL=|--pool-prefix=)" + Pattern.quote(pool) + "(?![^\"\\s])");
         long units = Stream.of("service", "run", "cron")
                 .map(kind -> root.resolve("etc/coordinator/" + kind).toFile())
                 .flatMap(folder -> Stream.of(Objects.requireNonNullElse(folder.listFiles(), new File[0])))
-                .filter(file -> file.getName().endsWith(".env") && setting.matcher(read(file)).find())
+                .filter(file -> file.getName().endsWith(".env")
+                        && setting.matcher(read(file)).find())
                 .count();
         return units > 1 ? List.of(ReportedWork.MIXED_WORK) : List.of();
     }

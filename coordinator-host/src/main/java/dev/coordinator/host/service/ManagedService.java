@@ -1,6 +1,5 @@
 package dev.coordinator.host.service;
 
-import java.util.stream.Stream;
 import static java.util.Objects.requireNonNull;
 
 import dev.coordinator.command.Risk;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Group of addresses, units and containers under one lease. A single service or container is a group of one. */
 public final class ManagedService {
@@ -33,7 +33,8 @@ public final class ManagedService {
         this(pool, members, root, commands, false);
     }
 
-    private ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands, boolean hasCrontab) {
+    private ManagedService(
+            String pool, List<GroupMember> members, Path root, HostCommands commands, boolean hasCrontab) {
         this.hasCrontab = hasCrontab;
         this.pool = pool;
         this.members = List.copyOf(members);
@@ -53,7 +54,9 @@ public final class ManagedService {
 
     /** What all hosts of the pool must have in common. */
     public List<String> reportedMembers() {
-        return hasCrontab ? Stream.concat(subjects().stream(), Stream.of("a crontab")).toList() : subjects();
+        return hasCrontab
+                ? Stream.concat(subjects().stream(), Stream.of("a crontab")).toList()
+                : subjects();
     }
 
     public String pool() {

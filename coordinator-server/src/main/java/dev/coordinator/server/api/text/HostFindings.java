@@ -112,7 +112,9 @@ record HostFindings(PoolView pool, FindingList found) {
                     "a hook has failed " + joined(hooks),
                     "see the log of coordctl there; this finding ends with that host's next term, or a restart of its coordctl");
         }
-        List<String> risks = textsOfHosts(host -> host.getUndeclaredList().stream().filter(risk -> !risk.equals(ReportedWork.MIXED_WORK)).collect(Collectors.joining(" ")));
+        List<String> risks = textsOfHosts(host -> host.getUndeclaredList().stream()
+                .filter(risk -> !risk.equals(ReportedWork.MIXED_WORK))
+                .collect(Collectors.joining(" ")));
         if (!risks.isEmpty()) {
             found.problem(
                     PoolCheck.UNDECLARED,
