@@ -126,7 +126,6 @@ final class PoolFindingsTest {
 
     @Test
     void stoppedHostsAreStillMissingAfterTheRetentionTime() {
-        node.log.finalizeUpgrade();
         stopInstalled("a", 11);
 
         node.log.pass(3 * 86_400_000L);
@@ -189,6 +188,7 @@ final class PoolFindingsTest {
     }
 
     private void stopInstalled(String instance, long incarnation) {
+        node.log.finalizeUpgrade();
         node.leases()
                 .checkIn(checkIn("orders", instance, incarnation, ++seq)
                         .setWork(WorkReport.newBuilder()
