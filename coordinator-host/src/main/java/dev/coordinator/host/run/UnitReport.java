@@ -15,8 +15,8 @@ public final class UnitReport {
     /** The label by which a drain and the console find a host. */
     private static final String HOST_LABEL = "host";
 
-    /** With more, it would displace the labels of the site and of jobs. A node then shows the id of an installed instance as its host. */
-    private static final int MAX_LABELS_BESIDE_HOST = 10;
+    /** With more, it would displace the label of the site. A node then shows the id of an installed instance as its host. */
+    private static final int MAX_LABELS_BESIDE_HOST = 14;
 
     /** The unit of a group exists only by {@code install}, which has put its connection file here in every release. */
     private static final String FOLDER_OF_GROUPS = "/etc/coordinator/service/";
