@@ -4,444 +4,272 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.FakeNode;
-import dev.coordinator.v1.CordonRequest;
-import dev.coordinator.v1.GetPoolRequest;
-import dev.coordinator.v1.HostProblemKind;
-import dev.coordinator.v1.Job;
-import dev.coordinator.v1.JobResult;
-import dev.coordinator.v1.ListInstancesRequest;
-import dev.coordinator.v1.WorkKind;
+import dev.coordinator.v1.HostPrimaries;
+import dev.coordinator.v1.ListPoolsResponse;
+import dev.coordinator.v1.MovePrimariesRequest;
+import dev.coordinator.v1.MovePrimariesResponse;
+import dev.coordinator.v1.MoveServiceGrpc;
+import dev.coordinator.v1.MoveState;
+import dev.coordinator.v1.MoveSummary;
+import dev.coordinator.v1.PoolMove;
+import dev.coordinator.v1.PoolServiceGrpc;
+import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
+/** What the commands send to the node that moves the primaries, and what they print of its stream. */
 class DrainTest {
+
+    static final MoveSummary SUMMARY = MoveSummary.newBuilder()
+            .setPools(4)
+            .setLabel("host")
+            .setSeesAllPools(true)
+            .addHosts(HostPrimaries.newBuilder().setValue("a").setBefore(2))
+            .addHosts(HostPrimaries.newBuilder().setValue("b").setBefore(2).setAfter(4))
+            .build();
 
     @RegisterExtension
     final GoldenFiles golden = new GoldenFiles();
 
     private final FakeNode node = new FakeNode();
-    private final FakePools pools = new FakePools(node);
+    private final FakeNode other = new FakeNode();
     private final CliRunner cli = new CliRunner().at(node);
+
+    DrainTest() {
+        List.of(node, other)
+                .forEach(each -> each.answers(
+                        PoolServiceGrpc.getListPoolsMethod(), request -> ListPoolsResponse.getDefaultInstance()));
+    }
 
     @AfterEach
     void stop() {
         node.close();
+        other.close();
     }
 
     private Result drain(String options) {
-        return cli.run(CliRunner.words("drain --label host=a --parallel 1", options));
+        return cli.run(CliRunner.words("drain --label host=a", options));
+    }
+
+    private Result drainAtBoth(String options) {
+        return drain(options + " --endpoints " + node.address() + "," + other.address());
+    }
+
+    static PoolMove planned(String pool) {
+        return PoolMove.newBuilder()
+                .setPool(pool)
+                .setState(MoveState.MOVE_STATE_PLANNED)
+                .setFrom("a1")
+                .setTo("b1")
+                .addInstanceIds("a1")
+                .setEpoch(3)
+                .setLastAction(7)
+                .build();
+    }
+
+    private static PoolMove done(PoolMove planned) {
+        return planned.getState() == MoveState.MOVE_STATE_PLANNED
+                ? planned.toBuilder()
+                        .setState(MoveState.MOVE_STATE_DONE)
+                        .clearJob()
+                        .build()
+                : planned;
+    }
+
+    private static MovePrimariesResponse.Builder message(MoveSummary summary, PoolMove... moves) {
+        return MovePrimariesResponse.newBuilder().setSummary(summary).addAllPools(List.of(moves));
+    }
+
+    /** Lets a node make this plan, and succeed with it. */
+    static void serve(FakeNode node, MoveSummary summary, PoolMove... plan) {
+        node.streams(MoveServiceGrpc.getMovePrimariesMethod(), (request, stream) -> {
+            stream.onNext(MovePrimariesResponse.getDefaultInstance());
+            stream.onNext(
+                    message(summary, plan).setFinished(request.getDryRun()).build());
+            if (!request.getDryRun()) {
+                stream.onNext(
+                        message(summary, Stream.of(plan).map(DrainTest::done).toArray(PoolMove[]::new))
+                                .setFinished(true)
+                                .build());
+            }
+            stream.onCompleted();
+        });
+    }
+
+    /** Lets the first node finish one of two pools. A dry run succeeds. */
+    private void breakOff(Consumer<StreamObserver<MovePrimariesResponse>> end) {
+        node.streams(MoveServiceGrpc.getMovePrimariesMethod(), (request, stream) -> {
+            stream.onNext(message(SUMMARY, planned("billing"), planned("orders"))
+                    .setFinished(request.getDryRun())
+                    .build());
+            if (request.getDryRun()) {
+                stream.onCompleted();
+                return;
+            }
+            stream.onNext(MovePrimariesResponse.newBuilder()
+                    .addPools(done(planned("billing")))
+                    .build());
+            end.accept(stream);
+        });
     }
 
     @Test
-    void primariesHandOverBeforeTheCordonAndAreSpread() {
-        pools.add("billing", "a1", "a2", "b1", "c1");
-        pools.add("mail", "b1", "a1");
-        pools.add("orders", "a1", "c1");
-        pools.add("search", "b1", "c1");
+    void thePlanTheProgressAndTheResultArePrinted() {
+        serve(
+                node,
+                SUMMARY.toBuilder()
+                        .addWarnings("This drain leaves 1 pool without a standby: mail. Such a pool can't fail over.")
+                        .build(),
+                planned("backup").toBuilder().setJob("nightly").build(),
+                planned("billing").toBuilder().addInstanceIds("a2").build(),
+                planned("mail").toBuilder().clearFrom().clearTo().build());
 
         golden.check(0, drain("--dry-run"));
         golden.check(0, drain("--dry-run -o json"));
-        assertThat(pools.operations).isEmpty();
-        golden.check(0, drain("--comment kernel"));
-        golden.check(0, drain(""));
+        golden.check(
+                0,
+                drain(
+                        "--comment kernel --requested-by alice --prefix b --parallel 8 --interrupt-jobs --wait-for-jobs 5s"));
 
-        assertThat(pools.operations)
-                .containsExactly(
-                        "billing: switch to c1",
-                        "billing: cordon a1",
-                        "billing: cordon a2",
-                        "mail: cordon a1",
-                        "orders: switch to c1",
-                        "orders: cordon a1");
-        assertThat(node.requests(CordonRequest.class))
-                .allMatch(request -> request.getComment().equals("drain host=a: kernel") && !request.hasForMs());
+        assertThat(node.requests(MovePrimariesRequest.class))
+                .extracting(MovePrimariesRequest::getDryRun)
+                .containsExactly(true, true, false);
+        assertThat(node.requests(MovePrimariesRequest.class).getLast())
+                .isEqualTo(MovePrimariesRequest.newBuilder()
+                        .setDrain("host=a")
+                        .setComment("kernel")
+                        .setRequestedBy("alice")
+                        .setPrefix("b")
+                        .setParallel(8)
+                        .setInterruptJobs(true)
+                        .setWaitForJobsMs(5_000)
+                        .build());
     }
 
     @Test
-    void aPoolAndItsInstancesAreReadWithOneRequest() {
-        pools.add("orders", "a1", "b1", "c1");
-        AtomicInteger reads = new AtomicInteger();
-        pools.beforeRead = pool -> reads.incrementAndGet();
+    void aPoolThatIsLeftFailsTheCommandAndHiddenPoolsAreMentioned() {
+        serve(
+                node,
+                SUMMARY.toBuilder()
+                        .setSeesAllPools(false)
+                        .addWarnings("You may read only some pools. Other pools may remain as they are.")
+                        .build(),
+                PoolMove.newBuilder()
+                        .setPool("orders")
+                        .setState(MoveState.MOVE_STATE_LEFT)
+                        .setNote("ops may not operate it")
+                        .build());
 
-        assertThat(drain("").status()).isZero();
-
-        assertThat(reads)
-                .as("before, during and after the handover, and after the cordon")
-                .hasValue(4);
-        assertThat(node.requests(GetPoolRequest.class)).isEmpty();
-        assertThat(node.requests(ListInstancesRequest.class))
-                .as("the two surveys, whose lists have no instances here")
-                .hasSize(2);
+        golden.check(1, drain("--undo"));
+        assertThat(drain("--dry-run").status()).isEqualTo(1);
+        assertThat(node.requests(MovePrimariesRequest.class).getFirst().getUndoDrain())
+                .isEqualTo("host=a");
     }
 
     @Test
-    void aPoolWithMoreInstancesThanAListHasIsDrained() {
-        pools.add(
-                "orders",
-                IntStream.range(0, 40)
-                        .mapToObj(id -> (id == 0 ? "a" : "b") + id)
-                        .toArray(String[]::new));
+    void aRebalanceHasNoColumnForCordons() {
+        serve(node, SUMMARY, planned("orders"));
 
-        assertThat(drain("").status()).isZero();
-
-        assertThat(pools.operations).containsExactly("orders: switch to b1", "orders: cordon a0");
+        golden.check(0, cli.run("rebalance", "--by", "host"));
+        golden.check(2, cli.run("rebalance", "--by", "host=a"));
+        golden.check(2, cli.run("rebalance", "--by", "host", "--parallel", "0"));
+        assertThat(node.requests(MovePrimariesRequest.class))
+                .extracting(MovePrimariesRequest::getEvenBy)
+                .containsExactly("host");
     }
 
     @Test
-    void aPoolThatWasDeletedIsNotTakenForOneWithALongerName() {
-        pools.add("billing", "b1", "a1");
-        pools.add("orders", "a1", "b1");
-        pools.add("orders-eu", "c1", "b1");
-        pools.before = operation -> pools.remove("orders");
+    void onATerminalOnlyThePlanOfTheQuestionIsSent() {
+        serve(node, SUMMARY, planned("orders"));
+        cli.withTerminal(80, false);
 
+        assertThat(drain("").status()).isEqualTo(1);
+        assertThat(node.requests(MovePrimariesRequest.class)).allMatch(MovePrimariesRequest::getDryRun);
+        cli.typing("yes");
         assertThat(drain("").status()).isZero();
 
-        assertThat(pools.operations).containsExactly("billing: cordon a1");
-        assertThat(node.requests(GetPoolRequest.class))
-                .extracting(GetPoolRequest::getPool)
+        assertThat(node.requests(MovePrimariesRequest.class)
+                        .getLast()
+                        .getConfirmed()
+                        .getPoolsList())
+                .containsExactly(planned("orders").toBuilder()
+                        .clearState()
+                        .clearInstanceIds()
+                        .build());
+    }
+
+    @Test
+    void anotherNodeDoesTheRestOfAConfirmedPlan() {
+        breakOff(stream -> stream.onError(FakeNode.refusal(Code.UNAVAILABLE, "the node is stopping")));
+        serve(other, SUMMARY, planned("orders"));
+        cli.withTerminal(80, false).typing("yes");
+
+        Result result = drainAtBoth("");
+
+        assertThat(result.status()).isZero();
+        assertThat(result.out()).contains("4 pools: 2 done.");
+        assertThat(other.requests(MovePrimariesRequest.class)
+                        .getFirst()
+                        .getConfirmed()
+                        .getPoolsList())
+                .extracting(PoolMove::getPool)
                 .containsExactly("orders");
     }
 
     @Test
-    void poolsThatCannotDoWithoutTheHostAreLeftUntouched() {
-        pools.add("alone", "a1", "a2");
-        pools.add("late", "a1", "b1");
-        pools.instance("late", "b1").setFresh(false);
-        pools.add("paused", "a1", "b1").setPaused(true);
-        pools.add("paused-elsewhere", "b1", "a1").setPaused(true);
-        pools.add("stubborn", "a1", "b1");
-        pools.stubborn.add("stubborn");
-        pools.add("theirs", "a1", "b1");
-        pools.before = operation -> {
-            if (operation.startsWith("theirs")) {
-                throw FakeNode.refusal(Code.PERMISSION_DENIED, "alice may not operate theirs");
-            }
-        };
-
-        assertThat(drain("--dry-run").status()).isEqualTo(1);
-        golden.check(1, drain(""));
-
-        assertThat(pools.operations).containsExactly("paused-elsewhere: cordon a1", "stubborn: switch to b1");
-    }
-
-    @Test
-    void noPrimaryMovesToAHostThatWouldRefuse() {
-        pools.add("three", "a1", "b1", "c1");
-        pools.add("two", "a1", "b1");
-        for (String pool : List.of("three", "two")) {
-            pools.instance(pool, "b1")
-                    .addProblemsBuilder()
-                    .setKind(HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED)
-                    .setText("no gate");
-        }
-
-        assertThat(drain("").status()).isEqualTo(1);
-
-        assertThat(cli.err()).contains("no gate", "coordctl switchover two --to b1 --force");
-        assertThat(pools.operations).containsExactly("three: switch to c1", "three: cordon a1");
-    }
-
-    @Test
-    void theOldHostIsNotCordonedIfTheGroupFailsOnTheNewOne() {
-        pools.add("shop", "a1", "b1");
-        AtomicInteger readsAfterMove = new AtomicInteger();
-        pools.beforeRead = pool -> {
-            if (!pools.operations.isEmpty() && readsAfterMove.incrementAndGet() == 5) {
-                pools.grant(pool, "a1");
-            }
-        };
-        pools.instance("shop", "b1")
-                .getWorkBuilder()
-                .setStartedEpoch(0)
-                .getHostBuilder()
-                .setKind(WorkKind.WORK_KIND_GROUP);
-
-        assertThat(drain("").status()).isEqualTo(1);
-
-        assertThat(cli.err()).contains("b1 has lost the lease");
-        assertThat(pools.operations).containsExactly("shop: switch to b1");
-    }
-
-    @Test
-    void cordonsWithAnotherReasonAreNeitherReplacedNorLifted() {
-        for (String pool : List.of("disk", "mail", "other-drain", "timed")) {
-            pools.add(pool, "b1", "a1");
-        }
-        pools.cordon("disk", "a1", "bad disk");
-        pools.cordon("other-drain", "a1", "drain host=ab");
-        pools.cordon("timed", "a1", "").setRemainingMs(600_000);
-
-        golden.check(1, drain(""));
-        pools.instance("mail", "a1").putLabels("host", "renamed");
-        golden.check(0, drain("--undo"));
-
-        assertThat(pools.operations).containsExactly("mail: cordon a1", "mail: uncordon a1");
-    }
-
-    @Test
-    void noPrimaryMovesToAnotherDrainedHost() {
-        pools.add("billing", "c1", "b1");
-        pools.add("mail", "a1", "b2");
-        pools.add("orders", "a1", "b2", "c1");
-        pools.cordon("billing", "b1", "drain host=b");
-
-        assertThat(drain("").status()).isEqualTo(1);
-
-        assertThat(pools.operations).containsExactly("orders: switch to c1", "orders: cordon a1");
-    }
-
-    @Test
-    void undoWarnsIfTheZoneOfTheHostIsStillDrained() {
-        pools.add("orders", "c1", "a1", "b1");
-        pools.instance("orders", "a1").putLabels("zone", "west");
-        pools.instance("orders", "b1").putLabels("zone", "west");
-        pools.cordon("orders", "a1", "drain host=a");
-        pools.cordon("orders", "b1", "drain zone=west");
-
-        golden.check(0, drain("--undo"));
-    }
-
-    @Test
-    void aCordonIsTakenBackIfAnotherDrainTookTheLastCandidate() {
-        pools.add("orders", "b1", "a1");
-        pools.before = operation -> pools.cordon("orders", "b1", "drain host=b");
-
-        assertThat(drain("").status()).isEqualTo(1);
-
-        assertThat(pools.operations).containsExactly("orders: cordon a1", "orders: uncordon a1");
-    }
-
-    @Test
-    void changesDuringTheRunAreFollowed() {
-        pools.add("billing", "b1", "a1");
-        pools.add("orders", "b1", "a1");
-        pools.before = operation -> {
-            if (operation.startsWith("billing")) {
-                pools.grant("orders", "a1");
-                pools.add("added", "b1", "a1");
-            }
-        };
-
-        assertThat(drain("").status()).isZero();
-
-        assertThat(pools.operations)
-                .containsExactly("billing: cordon a1", "orders: switch to b1", "orders: cordon a1", "added: cordon a1");
-    }
-
-    @Test
-    void instancesThatAreDownAreCordonedAndThoseWithoutTheLabelComeLast() {
-        pools.add("idle", "a1", "b1").clearPrimary();
-        pools.instance("idle", "a1").setLive(false);
-        pools.instance("idle", "b1").setLive(false);
-        pools.add("orders", "a1", "b1", "c1", "x1");
-        pools.instance("orders", "c1").setPriority(1);
-        pools.instance("orders", "x1").clearLabels().setPriority(2);
-
-        golden.check(0, drain(""));
-
-        assertThat(pools.operations).containsExactly("idle: cordon a1", "orders: switch to c1", "orders: cordon a1");
-    }
-
-    @Test
-    void aPrimaryHandsOverAfterItsJobHasEndedAndOtherPoolsDoNotWait() {
-        pools.add("backup", "a1", "b1", "c1");
-        pools.add("orders", "a1", "b1", "c1");
-        Job.Builder job = pools.startJob("backup", "nightly");
-        golden.check(0, drain("--dry-run"));
-        AtomicInteger looks = new AtomicInteger();
-        pools.beforePlan = request -> {
-            if (request.getPool().equals("backup") && looks.incrementAndGet() == 20) {
-                pools.operations.add("backup: job ends");
-                job.setResult(JobResult.JOB_RESULT_OK);
-            }
-            return request;
-        };
-
-        assertThat(drain("").status()).isZero();
-
-        assertThat(pools.operations)
-                .containsExactly(
-                        "orders: switch to c1",
-                        "orders: cordon a1",
-                        "backup: job ends",
-                        "backup: switch to b1",
-                        "backup: cordon a1");
-    }
-
-    @Test
-    void aJobThatDoesNotEndIsOnlyInterruptedOnRequest() {
-        pools.add("backup", "a1", "b1", "c1");
-        pools.startJob("backup", "nightly");
-        pools.add("elsewhere", "b1", "a1", "c1");
-        pools.startJob("elsewhere", "nightly");
-
-        golden.check(1, drain("--wait-for-jobs 5s"));
-        assertThat(pools.operations).containsExactly("elsewhere: cordon a1");
-        golden.check(0, drain("--interrupt-jobs"));
-
-        assertThat(pools.primaries()).containsExactly("c1", "b1");
-    }
-
-    @Test
-    void aJobThatIsAboutToStartCountsAsRunning() {
-        pools.add("backup", "a1", "b1");
-        pools.startJob("backup", "nightly").setResult(JobResult.JOB_RESULT_OK).setStartsSoon(true);
-
-        assertThat(drain("--wait-for-jobs 1s").status()).isEqualTo(1);
-
-        assertThat(pools.operations).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3_600})
-    void anIdleJobIsHeldBeforeTheHandoverAndNeedsNoTimeForJobs(int periodSeconds) {
-        pools.add("backup", "a1", "b1");
-        Job.Builder job = pools.startJob("backup", "nightly");
-        job.setResult(JobResult.JOB_RESULT_OK).setHoldable(true);
-        job.getNextRunBuilder().setSeconds(periodSeconds);
-
-        assertThat(drain("--wait-for-jobs 0s").status()).isZero();
-
-        assertThat(pools.operations).containsExactly("backup: hold jobs", "backup: switch to b1", "backup: cordon a1");
-    }
-
-    @Test
-    void aRunThatStartsJustBeforeTheHoldIsSpared() {
-        pools.add("backup", "a1", "b1");
-        Job.Builder job = pools.startJob("backup", "nightly");
-        job.setResult(JobResult.JOB_RESULT_OK).setHoldable(true);
-        pools.before = operation -> job.setResult(JobResult.JOB_RESULT_RUNNING);
-
-        assertThat(drain("--wait-for-jobs 1s").status()).isEqualTo(1);
-
-        assertThat(pools.operations).containsExactly("backup: hold jobs");
-    }
-
-    @Test
-    void aJobThatStartsDuringAnElectionIsSpared() {
-        pools.add("backup", "a1", "b1");
-        pools.before = operation -> {
-            pools.before = later -> {};
-            pools.startJob("backup", "nightly");
-            throw FakeNode.refusal(Code.UNAVAILABLE, "the leader has changed", FakeNode.reason("OUTCOME_UNKNOWN"));
-        };
-
-        assertThat(drain("--wait-for-jobs 1s").status()).isEqualTo(1);
-
-        assertThat(pools.operations).isEmpty();
-    }
-
-    @Test
-    void anOldNodeIsRefusedBeforeAnyChange() {
-        pools.add("backup", "a1", "b1");
-        pools.status.setNewestRulesVersion(9);
+    void aFailureInTheMiddlePrintsWhatIsDone() {
+        breakOff(stream -> stream.onError(FakeNode.refusal(Code.UNAUTHENTICATED, "the token was revoked")));
 
         Result result = drain("");
 
-        assertThat(result.status()).isEqualTo(ExitStatus.PRECONDITION.code());
-        assertThat(result.err()).contains("Upgrade it to 2.0.0 first");
-        assertThat(pools.operations).isEmpty();
+        assertThat(result.status()).isNotZero();
+        assertThat(result.out()).contains("1 done, 1 planned");
+        assertThat(result.err()).contains("the token was revoked", "Run the same command again to finish");
     }
 
     @Test
-    void poolsWhoseInstancesHaveLeftTheHostDoNotFailTheDrain() {
-        for (String pool : List.of("finished", "finished-and-paused", "finished-twice")) {
-            pools.add(pool, "a1").clearPrimary();
-            pools.instance(pool, "a1").setLive(false).setLeft(true);
-        }
-        pools.pool("finished-and-paused").setPaused(true);
-        pools.cordon("finished-twice", "a1", "").setRemainingMs(600_000);
-        pools.add("rest-is-cordoned", "b1", "a1").clearPrimary();
-        pools.instance("rest-is-cordoned", "a1").setLive(false).setLeft(true);
-        pools.cordon("rest-is-cordoned", "b1", "bad disk");
+    void ctrlCEndsTheCall() {
+        breakOff(stream -> cli.pressCtrlC());
 
-        golden.check(0, drain(""));
-
-        assertThat(pools.operations).isEmpty();
+        assertThat(drain("--timeout 1m").status()).isEqualTo(1);
+        assertThat(cli.err()).contains("Run the same command again to finish");
+        assertThat(node.requests(MovePrimariesRequest.class)).hasSize(1);
     }
 
     @Test
-    void aPlanOfSeveralPagesIsComplete() {
-        IntStream.range(100, 250).forEach(number -> pools.add("alone-" + number, "a1"));
-
-        assertThat(drain("--dry-run").out()).contains("150 pools: 150 left.");
-    }
-
-    @Test
-    void anUnconfirmedSwitchoverIsNotMadeTwice() {
-        pools.add("orders", "a1", "b1", "c1");
-        pools.before = operation -> {
-            pools.before = later -> {};
-            pools.grant("orders", "b1");
-            throw FakeNode.refusal(Code.UNAVAILABLE, "the leader has changed", FakeNode.reason("OUTCOME_UNKNOWN"));
-        };
-
-        assertThat(drain("").status()).isZero();
-
-        assertThat(pools.primaries()).containsExactly("b1");
-        assertThat(pools.instance("orders", "a1").hasCordon()).isTrue();
-    }
-
-    @Test
-    void anInterruptedRunIsFinishedByTheNext() {
-        pools.add("billing", "a1", "b1");
-        pools.add("orders", "a1", "b1");
-        pools.before = operation -> cli.pressCtrlC();
-
-        golden.check(1, drain("--timeout 1m"));
-        assertThat(pools.operations).containsExactly("billing: switch to b1");
-        pools.before = operation -> {};
-
-        assertThat(drain("").status()).isZero();
-        assertThat(pools.operations)
-                .containsExactly(
-                        "billing: switch to b1", "billing: cordon a1", "orders: switch to b1", "orders: cordon a1");
-    }
-
-    @Test
-    void aLastingOutageStopsTheRun() {
-        pools.add("billing", "b1", "a1");
-        pools.add("orders", "b1", "a1");
-        pools.before = operation -> {
-            throw FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER"));
-        };
+    void aLastingOutageStopsTheCommand() {
+        node.streams(
+                MoveServiceGrpc.getMovePrimariesMethod(),
+                (request, stream) ->
+                        stream.onError(FakeNode.refusal(Code.UNAVAILABLE, "no leader", FakeNode.reason("NO_LEADER"))));
 
         assertThat(drain("--timeout 500ms").status()).isEqualTo(4);
-
-        assertThat(node.requests(CordonRequest.class))
-                .noneMatch(request -> request.getPool().equals("orders"));
     }
 
     @Test
-    void onATerminalItAsksFirst() {
-        pools.add("orders", "a1", "b1");
-        cli.withTerminal(80, false);
+    void oldNodesAreRefusedButOneNewNodeIsEnough() {
+        golden.check(5, drain(""));
 
-        assertThat(drain("").status()).isEqualTo(1);
-        assertThat(pools.operations).isEmpty();
-        cli.typing("yes");
-        assertThat(drain("").status()).isZero();
-        assertThat(pools.primaries()).containsExactly("b1");
+        serve(other, SUMMARY, planned("orders"));
+        assertThat(drainAtBoth("").status()).isZero();
     }
 
     @Test
     void aLabelThatMatchesNothingIsAnError() {
-        pools.add("orders", "a1", "b1");
+        node.streams(
+                MoveServiceGrpc.getMovePrimariesMethod(),
+                (request, stream) -> stream.onError(FakeNode.refusal(
+                        Code.NOT_FOUND,
+                        "No instance has the label host=A in 1 pool that you may read. Values: a, b.",
+                        FakeNode.reason("UNKNOWN_LABEL"))));
 
         golden.check(3, cli.run("drain", "--label", "host=A"));
-        golden.check(3, cli.run("drain", "--label", "hots=a", "--undo"));
-        golden.check(3, drain("--prefix x"));
         golden.check(2, cli.run("drain", "--label", "host="));
         golden.check(2, cli.run("drain", "--label", "a"));
-        assertThat(drain("--comment " + "x".repeat(250)).status()).isEqualTo(2);
-        assertThat(pools.operations).isEmpty();
     }
 }

@@ -10,14 +10,12 @@ import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.Checkpoints;
-import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DeletePoolResponse;
 import dev.coordinator.v1.EvictRequest;
 import dev.coordinator.v1.EvictResponse;
 import dev.coordinator.v1.GetCheckpointsResponse;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
-import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import dev.coordinator.v1.UpdatePoolSettingsResponse;
@@ -29,8 +27,6 @@ import org.junit.jupiter.api.Test;
 
 /** A command does what its question has shown, or nothing, also if the cluster has changed while the question waited. */
 final class LateConfirmationTest {
-
-    private static final String DRAIN = "drain --label host=a --parallel 1";
 
     private final FakeNode node = new FakeNode();
     private final FakePools pools = new FakePools(node);
@@ -47,71 +43,18 @@ final class LateConfirmationTest {
     }
 
     @Test
-    void aDrainMovesNoPrimaryThatItsPlanHasNotShown() {
-        pools.add("as-shown", "a1", "b1");
-        pools.add("new-primary", "b1", "a1");
-        pools.add("new-successor", "a1", "b1");
-
-        Result result = confirm(DRAIN, "yes", () -> {
-            pools.grant("new-primary", "a1");
-            pools.add("new-successor", "a1", "c1");
-            pools.add("new-pool", "a1", "b1");
-        });
-
-        assertThat(result.status()).isEqualTo(1);
-        assertThat(pools.operations).containsExactly("as-shown: switch to b1", "as-shown: cordon a1");
-        assertThat(result.err()).contains("no move from a1 to b1", "no move from a1 to c1", "no step for it");
-        assertThat(node.requests(SwitchOverRequest.class))
-                .map(SwitchOverRequest::getEpoch)
-                .containsExactly(1L);
-        assertThat(node.requests(CordonRequest.class))
-                .map(CordonRequest::getEpoch)
-                .containsExactly(2L);
-    }
-
-    @Test
-    void aConfirmedMoveThatEndsElsewhereIsNoSuccess() {
-        pools.add("orders", "a1", "b1", "c1");
-        pools.instance("orders", "b1").setPriority(1);
-        pools.beforeRead = name -> {
-            if (!pools.pool(name).getTarget().isEmpty()) {
-                pools.pool(name).setTarget("c1");
-            }
-        };
-
-        Result result = confirm(DRAIN, "yes", () -> {});
-
-        assertThat(result.status()).isEqualTo(1);
-        assertThat(result.err()).contains("c1 has taken over instead of b1");
-        assertThat(pools.operations).containsExactly("orders: switch to b1");
-    }
-
-    @Test
-    void withoutAQuestionADrainFollowsAPrimaryThatHasJustComeToTheHost() {
-        pools.add("orders", "b1", "a1");
-        pools.before = operation -> {
-            if (pools.pool("orders").getPrimary().getEpoch() == 1) {
-                pools.grant("orders", "a1");
-                throw wrongEpoch();
-            }
-        };
-
-        assertThat(cli.run(CliRunner.words(DRAIN, "--yes")).status()).isZero();
-
-        assertThat(pools.operations).containsExactly("orders: switch to b1", "orders: cordon a1");
-    }
-
-    @Test
     void anEvictionNamesThePrimaryAndTheSuccessorOfItsQuestion() {
-        pools.add("orders", "a1", "b1").addNextInLine("b1");
+        pools.add("orders", "a1", "b1").addNextInLine("b1").setLastAction(7);
         node.answers(PoolOperationsServiceGrpc.getEvictMethod(), request -> EvictResponse.getDefaultInstance());
 
         confirm("evict orders a1", "a1", () -> pools.grant("orders", "b1"));
         cli.run("evict", "orders", "a1", "--yes");
 
         assertThat(node.requests(EvictRequest.class))
-                .map(request -> request.hasEpoch() ? request.getEpoch() + " " + request.getSuccessor() : "none")
-                .containsExactly("1 b1", "none");
+                .map(request -> request.hasEpoch()
+                        ? request.getEpoch() + " " + request.getLastAction() + " " + request.getSuccessor()
+                        : "none")
+                .containsExactly("1 7 b1", "none");
     }
 
     @Test

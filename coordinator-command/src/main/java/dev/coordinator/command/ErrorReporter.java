@@ -179,10 +179,8 @@ public record ErrorReporter(CommandContext context) {
             case "INCARNATION_REQUIRED" ->
                 "'coordctl instances POOL -o wide' shows the registered incarnation; 'coordctl evict' removes it.";
             case "WRONG_INCARNATION" -> "'coordctl instances POOL -o wide' shows the registered incarnation.";
-            case "WRONG_EPOCH" ->
-                "The primary has changed since this command began, or there is none. 'coordctl history"
-                        + " POOL' shows why.";
-            case "WRONG_SUCCESSOR" -> "Nothing was changed. Run the command again to see what it would do now.";
+            case "WRONG_EPOCH", "OPERATOR_HAS_ACTED", "WRONG_SUCCESSOR" ->
+                "Nothing was changed. Run the command again to see what it would do now.";
             case "UNKNOWN_POOL" -> "'coordctl pools' lists the pools.";
             case "UNKNOWN_INSTANCE" -> "'coordctl instances POOL' lists the instances.";
             case "CHANGE_UNDER_WAY", "QUORUM_AT_RISK", "NOT_NOW" ->

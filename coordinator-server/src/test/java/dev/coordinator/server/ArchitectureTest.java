@@ -84,6 +84,7 @@ final class ArchitectureTest {
             "listener",
             "event",
             "job",
+            "move",
             "query",
             "operation",
             "cluster",

@@ -85,7 +85,7 @@ public final class PoolDeleteCommand extends CliCommand {
                 if (!context.confirm(warning(shown), pool)) {
                     return ExitStatus.FAILED.code();
                 }
-                request.setEpoch(shown.getPrimary().getEpoch());
+                request.setEpoch(shown.getPrimary().getEpoch()).setLastAction(shown.getLastAction());
             }
             response = cluster.writeOnce(PoolOperationsServiceGrpc.getDeletePoolMethod(), request.build());
         }

@@ -10,14 +10,11 @@ import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.ProgressBar;
 import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.command.connection.PoolQueries;
-import dev.coordinator.time.Time;
-import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +25,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,37 +56,14 @@ final class PoolWorkers {
 
     /** Lists the pools that the caller may read. Fails at once if no node responds. */
     List<Pool> listPools(String prefix) {
-        return list(prefix, false).getPoolsList();
-    }
-
-    /** As above, with their instances. Those that the list doesn't contain are read pool by pool. */
-    List<PoolMembers> listMembers(String prefix) {
-        ListPoolsResponse all = list(prefix, true);
-        Map<String, List<Instance>> instances = new HashMap<>();
-        all.getInstancesList().forEach(listed -> instances.put(listed.getPool(), listed.getInstancesList()));
-        List<Pool> unlisted = all.getPoolsList().stream()
-                .filter(pool -> !instances.containsKey(pool.getName()))
-                .toList();
-        read(unlisted, PatientClient::members).forEach(members -> instances.put(members.name(), members.instances()));
-        return all.getPoolsList().stream()
-                .flatMap(pool ->
-                        Optional.ofNullable(instances.get(pool.getName()))
-                                .map(found -> new PoolMembers(pool, found))
-                                .stream())
-                .toList();
-    }
-
-    private ListPoolsResponse list(String prefix, boolean withInstances) {
         try (ClusterClient cluster = connect()) {
             ListPoolsResponse all = PoolQueries.listPools(
                     prefix,
                     PoolQueries.MAX_PAGE_SIZE,
                     Integer.MAX_VALUE,
-                    page -> cluster.read(
-                            PoolServiceGrpc.getListPoolsMethod(),
-                            page.setWithInstances(withInstances).build()));
+                    page -> cluster.read(PoolServiceGrpc.getListPoolsMethod(), page.build()));
             endpoints = cluster.endpointsByLastResponse();
-            return all;
+            return all.getPoolsList();
         }
     }
 
@@ -139,35 +112,13 @@ final class PoolWorkers {
      * @throws CancellationException after Ctrl-C
      */
     <T> void forEach(List<T> items, int parallel, BiConsumer<PatientClient, T> task) {
-        repeatEach(items, parallel, Duration.ZERO, (client, item) -> {
-            task.accept(client, item);
-            return true;
-        });
-    }
-
-    /** Item whose task may run from this time on. */
-    private record QueuedItem<T>(T item, long notBeforeNanos) {}
-
-    /**
-     * As {@link #forEach}, for tasks that return whether they have finished. An unfinished one gives way to all others,
-     * and runs again after at least this pause.
-     */
-    <T> void repeatEach(List<T> items, int parallel, Duration pause, BiPredicate<PatientClient, T> task) {
-        Time time = context.time();
-        Queue<QueuedItem<T>> waiting = new ConcurrentLinkedQueue<>();
-        items.forEach(item -> waiting.add(new QueuedItem<>(item, time.nanoTime())));
+        Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Runnable work = () -> {
             try (ClusterClient cluster = connect()) {
                 PatientClient client = new PatientClient(cluster, stop);
-                for (QueuedItem<T> next = waiting.poll(); next != null && !stop.isCancelled(); next = waiting.poll()) {
-                    long earlyNanos = next.notBeforeNanos() - time.nanoTime();
-                    if (earlyNanos > 0) {
-                        client.sleep(Duration.ofNanos(earlyNanos));
-                    }
-                    if (!task.test(client, next.item())) {
-                        waiting.add(new QueuedItem<>(next.item(), time.nanoTime() + pause.toNanos()));
-                    }
+                for (T next = waiting.poll(); next != null && !stop.isCancelled(); next = waiting.poll()) {
+                    task.accept(client, next);
                 }
             } catch (RuntimeException | Error e) {
                 failure.compareAndSet(null, e);

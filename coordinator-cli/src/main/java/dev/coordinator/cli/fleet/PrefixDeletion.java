@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Deletion of all pools with a prefix. It deletes only those that the preview has counted, and after a question
- * only while they have the same primary. */
+ * only while they have the same primary, and no operator has acted on them. */
 final class PrefixDeletion {
 
     private static final int PARALLEL = 32;
@@ -35,10 +35,10 @@ final class PrefixDeletion {
     private final String prefix;
     private final List<String> names = new ArrayList<>();
 
-    /** Epoch of each pool's primary in the preview; 0 for none. */
-    private final Map<String, Long> epochs = new HashMap<>();
+    /** The conditions that tie each request to its pool in the preview. */
+    private final Map<String, DeletePoolRequest> conditions = new HashMap<>();
 
-    /** Pools that were not deleted, because their primary has changed since the question. */
+    /** Pools that were not deleted, because they have changed since the question. */
     private final Set<String> kept = new ConcurrentSkipListSet<>();
 
     private final DeletionPreview overview = new DeletionPreview();
@@ -78,7 +78,7 @@ final class PrefixDeletion {
                     name -> isConfirmed
                             ? requests.apply(name).build()
                             : requests.apply(name)
-                                    .setEpoch(epochs.getOrDefault(name, 0L))
+                                    .mergeFrom(conditions.get(name))
                                     .build());
         } catch (RuntimeException failure) {
             return workers.reportAbort(failure);
@@ -88,8 +88,7 @@ final class PrefixDeletion {
                 json(false),
                 "Deleted " + Formats.count(names.size(), "pool") + "."
                         + (withPrimary == 0 ? "" : " A pool that had a primary is listed until that lease has ended."));
-        kept.forEach(name ->
-                context.printError(name + " was not deleted, because its primary has changed since the question."));
+        kept.forEach(name -> context.printError(name + " was not deleted, because it has changed since the question."));
         return kept.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
@@ -106,7 +105,12 @@ final class PrefixDeletion {
                     }
                     overview.add(pool);
                     names.add(pool.getName());
-                    epochs.put(pool.getName(), pool.getPrimary().getEpoch());
+                    conditions.put(
+                            pool.getName(),
+                            DeletePoolRequest.newBuilder()
+                                    .setEpoch(pool.getPrimary().getEpoch())
+                                    .setLastAction(pool.getLastAction())
+                                    .build());
                     withPrimary += pool.hasPrimary() ? 1 : 0;
                     withJobs += pool.getJobsCount() > 0 ? 1 : 0;
                 }
@@ -154,8 +158,8 @@ final class PrefixDeletion {
 
     /** Returns whether the pool is gone. A repeated request fails its condition if the first one was applied. */
     private static boolean delete(PatientClient client, DeletePoolRequest request) {
-        return PoolQueries.unlessMissing(() ->
-                                client.writeIfSamePrimary(PoolOperationsServiceGrpc.getDeletePoolMethod(), request))
+        return PoolQueries.unlessMissing(
+                                () -> client.writeIfUnchanged(PoolOperationsServiceGrpc.getDeletePoolMethod(), request))
                         .orElse(true)
                 || client.find(request.getPool()).stream()
                         .allMatch(pool -> pool.getState() == PoolState.POOL_STATE_DELETED);

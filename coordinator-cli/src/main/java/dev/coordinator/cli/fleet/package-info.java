@@ -1,8 +1,7 @@
 /**
  * Commands for many pools at once: drain, rebalance, site, apply and export.
  *
- * <p>They consist of the operations on single pools, and keep no state: a repeated run reads the pools again, and does
- * what remains.
+ * <p>A node carries out the first three. None keeps state: a repeated run reads the pools again, and does what remains.
  *
  * <p><b>May import</b> {@code command}, {@code connection}, {@code text} and {@code pool}.
  */

@@ -38,7 +38,7 @@ public abstract class CheckpointOperation extends PoolOperation {
             if (!Confirmation.ofUnchanged(context, lines.get(), pool, lines)) {
                 return ExitStatus.FAILED.code();
             }
-            change.setEpoch(before.getPrimary().getEpoch());
+            change.setEpoch(before.getPrimary().getEpoch()).setLastAction(before.getLastAction());
         }
         // A repetition could overwrite what the primary has written since.
         UpdateCheckpointsResponse response = cluster.writeOnce(

@@ -88,7 +88,9 @@ public final class EvictCommand extends PoolOperation {
                 .setRequestedBy(requester.requestedBy(context))
                 .setComment(requester.comment());
         if (!yes) {
-            request.setEpoch(before.getPrimary().getEpoch()).setSuccessor(isPrimary ? successorId(before) : "");
+            request.setEpoch(before.getPrimary().getEpoch())
+                    .setLastAction(before.getLastAction())
+                    .setSuccessor(isPrimary ? successorId(before) : "");
         }
         return evicted == 0 || (isPrimary && !yes)
                 ? cluster.writeOnce(PoolOperationsServiceGrpc.getEvictMethod(), request.build())

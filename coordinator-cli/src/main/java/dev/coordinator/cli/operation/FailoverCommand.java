@@ -77,16 +77,17 @@ public final class FailoverCommand extends PoolOperation {
     }
 
     private Outlook request(ClusterClient cluster, Pool before) {
-        FailOverResponse response = cluster.writeOnce(
-                PoolOperationsServiceGrpc.getFailOverMethod(),
-                FailOverRequest.newBuilder()
-                        .setPool(pool)
-                        .setTo(move.to())
-                        .setUnsafeNow(unsafeNow)
-                        .setEpoch(before.getPrimary().getEpoch())
-                        .setRequestedBy(requester.requestedBy(context))
-                        .setComment(requester.comment())
-                        .build());
+        FailOverRequest.Builder request = FailOverRequest.newBuilder()
+                .setPool(pool)
+                .setTo(move.to())
+                .setUnsafeNow(unsafeNow)
+                .setEpoch(before.getPrimary().getEpoch())
+                .setRequestedBy(requester.requestedBy(context))
+                .setComment(requester.comment());
+        if (unsafeNow && !yes) {
+            request.setLastAction(before.getLastAction());
+        }
+        FailOverResponse response = cluster.writeOnce(PoolOperationsServiceGrpc.getFailOverMethod(), request.build());
         Outlook outlook = response.getOutlook();
         context.printEvent(() -> response, () -> {
             context.printWrapped(PrimaryMove.text(outlook));

@@ -36,7 +36,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     private static final String NODE_STALLED = "NODE_STALLED";
 
     /** Whether another node may succeed. A rejection is the same everywhere. */
-    boolean isWorthAnotherNode() {
+    public boolean isWorthAnotherNode() {
         Status.Code code = failure.getStatus().getCode();
         return code == Status.Code.UNAVAILABLE
                 || code == Status.Code.DEADLINE_EXCEEDED

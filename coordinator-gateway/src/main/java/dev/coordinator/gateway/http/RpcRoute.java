@@ -17,11 +17,13 @@ import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.MoveServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.SetupServiceGrpc;
+import dev.coordinator.v1.WatchResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -56,6 +58,7 @@ record RpcRoute(
             PoolServiceGrpc.getServiceDescriptor(),
             PoolOperationsServiceGrpc.getServiceDescriptor(),
             CheckpointServiceGrpc.getServiceDescriptor(),
+            MoveServiceGrpc.getServiceDescriptor(),
             PolicyServiceGrpc.getServiceDescriptor(),
             SetupServiceGrpc.getServiceDescriptor(),
             BackupServiceGrpc.getServiceDescriptor(),
@@ -103,6 +106,11 @@ record RpcRoute(
 
     boolean isStream() {
         return !method.getType().serverSendsOneMessage();
+    }
+
+    /** Whether the method is a watch, whose events have a cursor. */
+    boolean isWatch() {
+        return descriptor.getOutputType().equals(WatchResponse.getDescriptor());
     }
 
     /** Whether the method is a check-in, which supports long polling. */

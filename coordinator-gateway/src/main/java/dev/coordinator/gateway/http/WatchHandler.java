@@ -23,8 +23,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Handler that serves a watch as server-sent events. The id of an event is its cursor, so a client that reconnects
- * continues where it was.
+ * Handler that serves a stream as server-sent events. In a watch, the id of an event is its cursor, so a client that
+ * reconnects continues where it was.
  */
 final class WatchHandler implements Route.Handler {
 
@@ -50,11 +50,11 @@ final class WatchHandler implements Route.Handler {
 
     @Override
     public void handle(GatewayRequest gatewayRequest, HttpExchange httpExchange) throws RequestRejectedException {
-        RpcHandler.requireJson(gatewayRequest, false);
+        RpcHandler.requireJson(gatewayRequest, rpcRoute.takesBody());
         Map<String, List<String>> parameters =
                 new HashMap<>(gatewayRequest.requestTarget().parameters());
         String last = gatewayRequest.headers().get(LAST_EVENT_ID, "");
-        if (!last.isEmpty()) {
+        if (rpcRoute.isWatch() && !last.isEmpty()) {
             // A client that reconnects repeats the original URL, and adds this header.
             parameters.put("cursor", List.of(last));
         }
@@ -62,7 +62,7 @@ final class WatchHandler implements Route.Handler {
         new WatchStream(
                         httpExchange,
                         channel.newCall(rpcRoute.method(), CallOptions.DEFAULT),
-                        reconnects(gatewayRequest))
+                        rpcRoute.isWatch() && reconnects(gatewayRequest))
                 .begin(gatewayRequest, message);
     }
 
@@ -146,7 +146,7 @@ final class WatchHandler implements Route.Handler {
             events.add(() -> {
                 startStream();
                 if (!isStopped) {
-                    stream.orElseThrow().send(event((WatchResponse) message), () -> call.request(1));
+                    stream.orElseThrow().send(event(message), () -> call.request(1));
                 }
             });
         }
@@ -154,7 +154,11 @@ final class WatchHandler implements Route.Handler {
         @Override
         public void onClose(io.grpc.Status status, Metadata trailers) {
             events.add(() -> {
-                if (!isStopped) {
+                if (!isStopped && status.isOk()) {
+                    startStream();
+                    stop();
+                    stream.ifPresent(EventStream::end);
+                } else if (!isStopped) {
                     HttpError httpError = HttpError.of(status, trailers);
                     if (reconnects && httpError.httpStatus().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
                         startStream();
@@ -183,10 +187,12 @@ final class WatchHandler implements Route.Handler {
             stream.filter(EventStream::isFlushed).ifPresent(eventStream -> eventStream.send(KEEP_ALIVE, () -> {}));
         }
 
-        private static String event(WatchResponse message) {
-            return "id: " + message.getCursor() + "\nevent: "
-                    + message.getMessageCase().name().toLowerCase(Locale.ROOT) + "\ndata: " + GatewayJson.print(message)
-                    + "\n\n";
+        private static String event(Message message) {
+            String head = message instanceof WatchResponse watched
+                    ? "id: " + watched.getCursor() + "\nevent: "
+                            + watched.getMessageCase().name().toLowerCase(Locale.ROOT)
+                    : "event: message";
+            return head + "\ndata: " + GatewayJson.print(message) + "\n\n";
         }
     }
 }

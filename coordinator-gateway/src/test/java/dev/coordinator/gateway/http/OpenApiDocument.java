@@ -157,7 +157,7 @@ final class OpenApiDocument {
                     "Long polling: how long to wait for a change before the response, such as 25s; at most 60s.",
                     schema));
         }
-        if (rpcRoute.isStream()) {
+        if (rpcRoute.isWatch()) {
             parameters.add(parameter(
                     WatchHandler.LAST_EVENT_ID,
                     "header",
@@ -220,7 +220,7 @@ final class OpenApiDocument {
         JsonObject schema = object("type", "string");
         schema.addProperty(
                 "description",
-                "Server-sent events: id is the cursor, event is the kind of message, data is "
+                "Server-sent events: id is the cursor of a watch, event is the kind of message, data is "
                         + data.get("$ref").getAsString()
                         + " as JSON on one line. An event named failure contains the reason why the stream ends.");
         JsonObject media = new JsonObject();

@@ -42,12 +42,15 @@ import dev.coordinator.server.api.job.JobEndpoint;
 import dev.coordinator.server.api.listener.GrpcServer;
 import dev.coordinator.server.api.listener.HttpServer;
 import dev.coordinator.server.api.listener.MessageParsing;
+import dev.coordinator.server.api.move.DrainPreviews;
+import dev.coordinator.server.api.move.MoveEndpoint;
 import dev.coordinator.server.api.operation.CheckpointEndpoint;
 import dev.coordinator.server.api.operation.PolicyEndpoint;
 import dev.coordinator.server.api.operation.PoolOperationEndpoint;
 import dev.coordinator.server.api.query.ChangePublisher;
 import dev.coordinator.server.api.query.OverviewEndpoint;
 import dev.coordinator.server.api.query.PoolEndpoint;
+import dev.coordinator.server.api.query.PoolScanner;
 import dev.coordinator.server.api.query.WatchManager;
 import dev.coordinator.server.api.setup.SetupEndpoint;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
@@ -83,6 +86,7 @@ public final class ApiServer {
     private final LeaseEndpoint leases;
     private final ChangePublisher changes;
     private final BackupEndpoint backups;
+    private final MoveEndpoint moves;
     private final BlockingCalls calls;
     private final NodeHealth nodeHealth;
     private final AuthInterceptor authInterceptor;
@@ -181,13 +185,17 @@ public final class ApiServer {
         RequiredPools required = settings.requiredPools();
         WatchManager watches = new WatchManager(changes.hub(), queries, meter, required, time);
         PeerStatusTracker peers = nodes.peerStatusTracker();
+        PoolScanner scanner = new PoolScanner(state.stateReader(), time);
+        moves = new MoveEndpoint(commands, scanner, authInterceptor, peers::links, time);
         Stream<ServerServiceDefinition> forOperators = Stream.of(
                 new PoolEndpoint(queries, commands, watches, required, time).bind(calls),
                 new PoolOperationEndpoint(commands).bind(calls),
+                moves.bind(calls),
                 new CheckpointEndpoint(queries, commands).bind(calls),
                 new PolicyEndpoint(queries, commands).bind(calls),
                 new JobEndpoint(queries, commands, time).bind(calls),
-                new OverviewEndpoint(state, queries, changes, reporter, peers::links, required, time).bind(calls),
+                new OverviewEndpoint(state, queries, scanner, changes, reporter, peers::links, required, time)
+                        .bind(calls, new DrainPreviews(queries, scanner, time)::preview),
                 new EventEndpoint(queries, time).bind(calls),
                 cluster.bind(calls),
                 new ClusterOperationEndpoint(settings.self(), nodes, nodeDrain, state.signingContext(), errors)
@@ -333,6 +341,7 @@ public final class ApiServer {
         leases.endSessions();
         changes.hub().close();
         backups.close();
+        moves.close();
         try {
             long end = time.nanoTime() + grace.toNanos();
             if (http.isPresent()) {

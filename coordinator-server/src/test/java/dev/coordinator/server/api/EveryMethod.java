@@ -9,6 +9,7 @@ import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.MoveServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -29,6 +30,7 @@ final class EveryMethod {
                         PoolServiceGrpc.getServiceDescriptor(),
                         PoolOperationsServiceGrpc.getServiceDescriptor(),
                         CheckpointServiceGrpc.getServiceDescriptor(),
+                        MoveServiceGrpc.getServiceDescriptor(),
                         PolicyServiceGrpc.getServiceDescriptor(),
                         JobServiceGrpc.getServiceDescriptor(),
                         OverviewServiceGrpc.getServiceDescriptor(),

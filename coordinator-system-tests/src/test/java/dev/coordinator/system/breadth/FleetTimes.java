@@ -31,6 +31,7 @@ record FleetTimes(BreadthTable table, DrawnInputs inputs) {
         try (ClusterFixture cluster = ClusterFixture.withSteadyLeader(folder)) {
             measure(cluster, "small", 12);
             measure(cluster, "large", 1_000);
+            measure(cluster, "huge", 10_000);
         }
     }
 

@@ -133,7 +133,7 @@ class ManyPoolsIT {
     private void finishesAnInterruptedRebalance() throws Exception {
         int planned = steps("rebalance", "--by", "host", "--dry-run").size();
         mayStop = new CompletableFuture<>();
-        Process first = cluster.start("rebalance.log", "rebalance", "--by", "host", "--timeout", "30s");
+        Process first = cluster.start("rebalance.log", "rebalance", "--by", "host", "--parallel", "4");
         await().atMost(ClusterFixture.PATIENCE).until(() -> stops.get() >= 4);
         first.destroy();
         assertThat(first.waitFor()).isEqualTo(143);

@@ -351,7 +351,7 @@ public final class AuthInterceptor {
      * Writes an operator's request and its outcome to the audit log. Entries for rejected requests are limited, as they
      * could displace the others.
      */
-    void auditOperation(
+    public void auditOperation(
             Caller caller, String call, RequiredPermission required, String request, io.grpc.Status outcome) {
         if (UNCHANGED_CODES.contains(outcome.getCode())
                 && !rejectedOperationLimiter.tryAcquire(caller.quotaKey().name())) {

@@ -12,6 +12,7 @@ import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.MoveServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -122,6 +123,10 @@ final class MethodPermissions {
                 JobServiceGrpc.getResumeJobMethod(),
                 JobServiceGrpc.getStopJobMethod(),
                 JobServiceGrpc.getHoldJobsMethod());
+        // Each pool is checked as well, see MoveAccess.
+        put(
+                MoveServiceGrpc.getMovePrimariesMethod(),
+                request -> request.getDryRun() ? READ_ANY_POOL : RequiredPermission.ofAnyPool(Permission.OPERATE));
         always(
                 RequiredPermission.ofAllPools(Permission.OPERATE),
                 PolicyServiceGrpc.getPreferSiteMethod(),

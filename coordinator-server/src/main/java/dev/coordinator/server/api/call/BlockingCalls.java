@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -68,9 +69,15 @@ public final class BlockingCalls {
             boolean isLimited =
                     !Caller.current().origin().byHttp() || !headers.containsKey(CallerHeaders.LONG_POLL_INSTANCE);
             ServerCalls.UnaryMethod<Q, R> method = (request, observer) ->
-                    start(() -> handler.apply(request), isLimited ? placesFor(request) : 0, observer);
+                    start(_ -> handler.apply(request), isLimited ? placesFor(request) : 0, observer);
             return ServerCalls.asyncUnaryCall(method).startCall(call, headers);
         };
+    }
+
+    /** Serves a stream by a handler that may wait. It passes each message to the consumer, but returns the last. */
+    public <Q extends Message, R> ServerCallHandler<Q, R> streaming(int places, BiFunction<Q, Consumer<R>, R> handler) {
+        return ServerCalls.asyncServerStreamingCall((request, observer) ->
+                start(stream -> handler.apply(request, stream), Math.max(places, placesFor(request)), observer));
     }
 
     /** Serves a method of applications on its event loop, outside the limit. The handler must not wait. */
@@ -83,7 +90,7 @@ public final class BlockingCalls {
         return Math.min(1 + request.getSerializedSize() / BYTES_PER_PLACE, MAX_PLACES_OF_A_CALL);
     }
 
-    private <R> void start(Supplier<R> handler, int places, StreamObserver<R> observer) {
+    private <R> void start(Function<Consumer<R>, R> handler, int places, StreamObserver<R> observer) {
         Places ofCall = new Places(waiting);
         Places ofHandler = new Places(unfinished);
         Responder<R> responder = Responder.to(observer, executors, ofCall::release);
@@ -98,7 +105,7 @@ public final class BlockingCalls {
             threads.execute(Context.current()
                     .wrap(() -> responder.buildAndSend(() -> {
                         try {
-                            return handler.get();
+                            return handler.apply(responder::sendPart);
                         } finally {
                             release.run();
                         }

@@ -58,20 +58,33 @@ public record CommandDispatcher(
         if (expected.isInstance(result.value())) {
             return new Indexed<>(result.logIndex(), expected.cast(result.value()));
         }
-        Status.Builder error = rejectionError(result.value()).toBuilder();
         if (command instanceof Command.Conditional late && result.value() instanceof CommandResult.Rejected rejected) {
-            whatHasHappened(late.pool(), rejected.reason()).ifPresent(error::setMessage);
+            throw refusal(late, rejected);
         }
-        throw new ApiException(error.build());
+        throw new ApiException(rejectionError(result.value()));
+    }
+
+    /** Checks only the precondition of a command that would change nothing. */
+    public void requirePrecondition(Command.Conditional command) {
+        Optional<CommandResult.Rejected> rejection = queries.read(
+                        QueryExecutor.ReadConsistency.LINEARIZABLE, machine -> machine.rejectionOf(command))
+                .value();
+        if (rejection.isPresent()) {
+            throw refusal(command, rejection.get());
+        }
     }
 
     /** The rules refuse a late command with two numbers, which mean nothing to an operator. */
-    private Optional<String> whatHasHappened(PoolName pool, RejectionReason reason) {
-        return switch (reason) {
-            case WRONG_EPOCH -> RefusalText.ofNewPrimary(historyIfReadable(pool));
-            case OPERATOR_HAS_ACTED -> RefusalText.ofAction(historyIfReadable(pool));
+    private ApiException refusal(Command.Conditional command, CommandResult.Rejected rejected) {
+        Status error = rejectionError(rejected);
+        Optional<String> whatHasHappened = switch (rejected.reason()) {
+            case WRONG_EPOCH -> RefusalText.ofNewPrimary(historyIfReadable(command.pool()));
+            case OPERATOR_HAS_ACTED -> RefusalText.ofAction(historyIfReadable(command.pool()));
             default -> Optional.empty();
         };
+        return new ApiException(error.toBuilder()
+                .setMessage(whatHasHappened.orElse(error.getMessage()))
+                .build());
     }
 
     private List<Change> historyIfReadable(PoolName pool) {

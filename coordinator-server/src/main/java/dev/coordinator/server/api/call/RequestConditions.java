@@ -3,8 +3,9 @@ package dev.coordinator.server.api.call;
 import com.google.protobuf.Message;
 import dev.coordinator.lease.Precondition;
 import java.util.Optional;
+import java.util.OptionalLong;
 
-/** Reader of the fields {@code epoch} and {@code successor}, which tie an operator's request to a state of the pool. */
+/** Reader of the fields {@code epoch}, {@code last_action} and {@code successor}, which tie an operator's request to a state of the pool. */
 public final class RequestConditions {
 
     private RequestConditions() {}
@@ -15,10 +16,12 @@ public final class RequestConditions {
         Optional<String> successor = field(request, "successor", String.class);
         epoch.ifPresent(number -> violations.requireUnsigned("epoch", number));
         successor.filter(id -> !id.isEmpty()).ifPresent(id -> violations.requireInstance("successor", id));
-        if (successor.isPresent() && epoch.isEmpty()) {
-            violations.add("epoch", "must be set if successor is set");
+        OptionalLong lastAction =
+                field(request, "last_action", Long.class).map(OptionalLong::of).orElse(OptionalLong.empty());
+        if (epoch.isEmpty() && (successor.isPresent() || lastAction.isPresent())) {
+            violations.add("epoch", "must be set if successor or last_action is set");
         }
-        return epoch.map(number -> new Precondition(number, successor));
+        return epoch.map(number -> new Precondition(number, successor, lastAction));
     }
 
     private static <T> Optional<T> field(Message request, String name, Class<T> type) {

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the response of a unary call; drops it if the client has cancelled. Safe for use by any thread; never blocks.
+ * Sends the response of a call; drops it if the client has cancelled. Safe for use by any thread; never blocks.
  */
 public record Responder<R>(ServerCallStreamObserver<R> call, CallExecutors.CallExecutor executor) {
 
@@ -53,6 +53,15 @@ public record Responder<R>(ServerCallStreamObserver<R> call, CallExecutors.CallE
             return;
         }
         whenMade.accept(made);
+    }
+
+    /** Sends a message of a stream that more will follow. */
+    void sendPart(R part) {
+        executor.run(() -> {
+            if (!call.isCancelled()) {
+                call.onNext(part);
+            }
+        });
     }
 
     private void sendNow(R made) {

@@ -11,6 +11,7 @@ import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.Precondition;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.server.api.call.ApiException;
 import dev.coordinator.server.api.call.BlockingCalls;
@@ -20,6 +21,7 @@ import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.call.ReplicationErrors.RetryAdvice;
+import dev.coordinator.server.api.call.RequestConditions;
 import dev.coordinator.server.api.call.RequestedBy;
 import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
@@ -203,6 +205,7 @@ public final class JobEndpoint {
     private StopJobResponse stopJob(StopJobRequest request) {
         FieldViolations violations = new FieldViolations();
         RequestedBy requestedBy = RequestedBy.parse(request, violations);
+        Optional<Precondition> seen = RequestConditions.parse(request, violations);
         JobKey key = key(request, violations);
 
         Job job = existingJob(poolOf(key, ReadConsistency.LINEARIZABLE), key).job();
@@ -217,7 +220,8 @@ public final class JobEndpoint {
         execute(
                 key.pool(),
                 new Operation.StopRun(new JobOrders.RunId(key.job(), due.get().getSeconds())),
-                requestedBy);
+                requestedBy,
+                seen);
         return StopJobResponse.newBuilder()
                 .setJob(jobAfterChange(key))
                 .setDue(due.get())
@@ -249,12 +253,12 @@ public final class JobEndpoint {
         violations.requirePool(request.getPool());
         violations.throwIfAny();
 
-        execute(new PoolName(request.getPool()), new Operation.HoldJobs(), requestedBy);
+        execute(new PoolName(request.getPool()), new Operation.HoldJobs(), requestedBy, Optional.empty());
         return HoldJobsResponse.getDefaultInstance();
     }
 
-    private void execute(PoolName pool, Operation operation, RequestedBy requestedBy) {
-        Command command = new Command.Operate(pool, operation, requestedBy.toRequester());
+    private void execute(PoolName pool, Operation operation, RequestedBy requestedBy, Optional<Precondition> seen) {
+        Command command = new Command.Operate(pool, operation, requestedBy.toRequester(), seen);
         commands.execute(command, RetryAdvice.CHECK_POOL_FIRST, CommandResult.OperationAccepted.class);
     }
 
@@ -265,6 +269,7 @@ public final class JobEndpoint {
     private Job operate(JobAction action, Message request) {
         FieldViolations violations = new FieldViolations();
         RequestedBy requestedBy = RequestedBy.parse(request, violations);
+        Optional<Precondition> seen = RequestConditions.parse(request, violations);
         JobKey key = key(request, violations);
 
         PoolView pool = poolOf(key, ReadConsistency.LINEARIZABLE);
@@ -277,9 +282,11 @@ public final class JobEndpoint {
             case PAUSE -> requests.pause(requester.name(), requester.comment(), now);
             case RESUME -> requests.resume(now);
         };
+        var update = new Command.UpdateCheckpoints(key.pool(), new TreeMap<>(changes), false, requester, seen);
         if (!changes.isEmpty()) {
-            Command update = new Command.UpdateCheckpoints(key.pool(), new TreeMap<>(changes), false, requester);
             commands.execute(update, RetryAdvice.CHECK_POOL_FIRST, CommandResult.CheckpointsUpdated.class);
+        } else if (seen.isPresent()) {
+            commands.requirePrecondition(update);
         }
         return jobAfterChange(key);
     }

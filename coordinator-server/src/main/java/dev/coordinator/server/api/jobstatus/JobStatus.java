@@ -1,7 +1,6 @@
 package dev.coordinator.server.api.jobstatus;
 
 import com.google.protobuf.Timestamp;
-import dev.coordinator.common.move.JobTiming;
 import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;

@@ -64,6 +64,7 @@ public final class PoolProtoMapper {
                 .setPreferredSite(view.preferredSite().orElse(""))
                 .setCheckpointCount(view.checkpoints().values().size())
                 .setCallerAccount(view.account())
+                .setLastAction(view.lastAction())
                 .setInstances(view.instances())
                 .setLive(view.live())
                 .setSuccessors(view.successors())

@@ -77,7 +77,7 @@ public final class OperationRequestParser {
                         optional(request.getTo()),
                         request.getUnsafeNow(),
                         optional(request.hasEpoch(), request.getEpoch())),
-                request.hasSuccessor() ? parser.precondition : Optional.empty());
+                request.hasSuccessor() || request.hasLastAction() ? parser.precondition : Optional.empty());
     }
 
     static Command.Operate parse(CallOffHandoverRequest request) {

@@ -38,6 +38,8 @@ import dev.coordinator.v1.ListHostsResponse;
 import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
+import dev.coordinator.v1.PreviewDrainRequest;
+import dev.coordinator.v1.PreviewDrainResponse;
 import dev.coordinator.v1.PreviewOperationRequest;
 import dev.coordinator.v1.PreviewOperationResponse;
 import dev.coordinator.v1.PreviewedOperation;
@@ -47,6 +49,7 @@ import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** gRPC service for the summaries and previews that the web console shows. */
@@ -58,7 +61,6 @@ public final class OverviewEndpoint {
     private final StateAccess state;
     private final QueryExecutor queries;
     private final PoolScanner scanner;
-    private final DrainPreviews drains;
     private final ChangePublisher changes;
     private final NodeReporter reporter;
     private final Supplier<LinkMatrix> links;
@@ -68,6 +70,7 @@ public final class OverviewEndpoint {
     public OverviewEndpoint(
             StateAccess state,
             QueryExecutor queries,
+            PoolScanner scanner,
             ChangePublisher changes,
             NodeReporter reporter,
             Supplier<LinkMatrix> links,
@@ -76,15 +79,15 @@ public final class OverviewEndpoint {
         this.time = time;
         this.state = state;
         this.queries = queries;
-        this.scanner = new PoolScanner(state.stateReader(), time);
-        this.drains = new DrainPreviews(queries, scanner, required, time);
+        this.scanner = scanner;
         this.changes = changes;
         this.reporter = reporter;
         this.links = links;
         this.required = required;
     }
 
-    public ServerServiceDefinition bind(BlockingCalls calls) {
+    public ServerServiceDefinition bind(
+            BlockingCalls calls, Function<PreviewDrainRequest, PreviewDrainResponse> drains) {
         return ServerServiceDefinition.builder(OverviewServiceGrpc.getServiceDescriptor())
                 .addMethod(OverviewServiceGrpc.getSearchPoolsMethod(), calls.blocking(this::searchPools))
                 .addMethod(OverviewServiceGrpc.getGetTimelineMethod(), calls.blocking(this::getTimeline))
@@ -92,7 +95,7 @@ public final class OverviewEndpoint {
                 .addMethod(OverviewServiceGrpc.getListHostsMethod(), calls.blocking(this::listHosts))
                 .addMethod(OverviewServiceGrpc.getListSitesMethod(), calls.blocking(this::listSites))
                 .addMethod(OverviewServiceGrpc.getGetActivityMethod(), calls.blocking(this::getActivity))
-                .addMethod(OverviewServiceGrpc.getPreviewDrainMethod(), calls.blocking(drains::preview))
+                .addMethod(OverviewServiceGrpc.getPreviewDrainMethod(), calls.blocking(drains))
                 .build();
     }
 
@@ -209,6 +212,7 @@ public final class OverviewEndpoint {
         CommandResult result = copy.apply(now, List.of(command), _ -> {}).getFirst();
         PreviewOperationResponse.Builder response = PreviewOperationResponse.newBuilder()
                 .setEpoch(met.epoch())
+                .setLastAction(before.lastAction())
                 .setSuccessor(met.successor().orElseThrow());
         switch (result) {
             case CommandResult.OperationAccepted accepted ->

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Optional;
 
 /** Scanner that visits all pools for requests that count or sort them. Thread-safe. */
-final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanner.ScannedPool> {
+public final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanner.ScannedPool> {
 
     private static final int POOLS_PER_PAGE = 500;
     private static final int INSTANCES_PER_PAGE = 5_000;
 
-    PoolScanner(StateReader reader, Time time) {
+    public PoolScanner(StateReader reader, Time time) {
         super(reader, time);
     }
 
     /** Collector of a result. It is called by one thread at a time, and must need little memory for many pools. */
-    interface PoolVisitor {
+    public interface PoolVisitor {
 
         /** Whether it looks at instances, which costs more. */
         default boolean needsInstances() {
@@ -33,9 +33,9 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
         void visit(PoolView pool, List<InstanceView> instances);
     }
 
-    record ScannedPool(PoolView view, List<InstanceView> instances) {}
+    public record ScannedPool(PoolView view, List<InstanceView> instances) {}
 
-    static List<InstanceView> instances(LeaseStateMachine machine, PoolName pool) {
+    public static List<InstanceView> instances(LeaseStateMachine machine, PoolName pool) {
         return machine.instances(pool, Optional.empty(), ClusterLimits.FIXED.instancesPerPool())
                 .orElse(List.of());
     }

@@ -11,6 +11,7 @@ import dev.coordinator.v1.ClusterProto;
 import dev.coordinator.v1.EventProto;
 import dev.coordinator.v1.JobProto;
 import dev.coordinator.v1.LeaseProto;
+import dev.coordinator.v1.MoveProto;
 import dev.coordinator.v1.OperationProto;
 import dev.coordinator.v1.OverviewProto;
 import dev.coordinator.v1.PoolProto;
@@ -27,6 +28,7 @@ final class MethodPermissionsTest {
             LeaseProto.getDescriptor(),
             PoolProto.getDescriptor(),
             OperationProto.getDescriptor(),
+            MoveProto.getDescriptor(),
             JobProto.getDescriptor(),
             OverviewProto.getDescriptor(),
             EventProto.getDescriptor(),

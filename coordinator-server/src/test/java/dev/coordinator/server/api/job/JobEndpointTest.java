@@ -11,6 +11,7 @@ import com.google.rpc.Code;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.server.api.AccessControlledNode;
 import dev.coordinator.server.api.RecordingStreamObserver;
+import dev.coordinator.server.api.TestNode;
 import dev.coordinator.server.api.access.Audit;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.testing.ManualTime;
@@ -89,6 +90,23 @@ final class JobEndpointTest {
     @AfterEach
     void stop() {
         guarded.close();
+    }
+
+    @Test
+    void aRequestIsRefusedIfAColleagueHasDoneTheSameSinceItsPreview() {
+        Pool seen = pools().getPool(
+                        GetPoolRequest.newBuilder().setPool("orders").build())
+                .getPool();
+        PauseJobRequest request = PauseJobRequest.newBuilder()
+                .setPool("orders")
+                .setJob("backup")
+                .setEpoch(seen.getPrimary().getEpoch())
+                .setLastAction(seen.getLastAction())
+                .build();
+        as("admin").pauseJob(request);
+
+        assertThat(TestNode.statusOf(() -> as("ops").pauseJob(request)).getMessage())
+                .startsWith("the pool has changed in the meantime: job backup was paused by admin");
     }
 
     @Test

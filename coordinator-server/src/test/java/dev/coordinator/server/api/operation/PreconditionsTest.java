@@ -3,6 +3,9 @@ package dev.coordinator.server.api.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.rpc.Status;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.TestNode;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CheckInRequest;
@@ -23,19 +26,23 @@ import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.UncordonRequest;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** An operation does what its preview has shown, or nothing. Instance a is primary, and b ranks above c. */
 final class PreconditionsTest {
 
     private static final String POOL = "orders";
-    private static final String OTHER_EPOCH = "the pool has another epoch";
+    private static final String OTHER_EPOCH = "the pool has changed in the meantime: b is primary, epoch";
 
     private TestNode node;
 
@@ -103,6 +110,72 @@ final class PreconditionsTest {
         late.forEach(request -> assertThatThrownBy(request).hasMessageContaining(OTHER_EPOCH));
         assertThat(before.getPrimary().getInstanceId()).isEqualTo("b");
         assertThat(pool()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V10", "V11"})
+    void noOperationUndoesWhatAColleagueHasDoneSinceItsPreview(RulesVersion rules) {
+        node.log.raiseRules(rules);
+        var operations = node.operations();
+        Map<String, Runnable> colleague = new LinkedHashMap<>();
+        colleague.put(
+                "automatic failover is paused by bob",
+                () -> operations.pause(PauseRequest.newBuilder()
+                        .setPool(POOL)
+                        .setRequestedBy("bob")
+                        .build()));
+        colleague.put("c is cordoned", () -> operations.cordon(cordon("c").build()));
+        colleague.put(
+                "a is asked to stop",
+                () -> operations.switchOver(
+                        SwitchOverRequest.newBuilder().setPool(POOL).build()));
+        colleague.put(
+                "and b takes over next: failover",
+                () -> operations.failOver(
+                        FailOverRequest.newBuilder().setPool(POOL).build()));
+        colleague.put(
+                "a stays primary",
+                () -> operations.callOffHandover(
+                        CallOffHandoverRequest.newBuilder().setPool(POOL).build()));
+
+        colleague.forEach((text, action) -> {
+            PreviewOperationResponse seen = preview(PreviewedOperation.PREVIEWED_OPERATION_PAUSE, "");
+            action.run();
+            Pool before = pool();
+
+            Status refusal = TestNode.statusOf(() -> operations.pause(shortPause(seen)));
+
+            assertThat(TestNode.info(refusal).getReason()).isEqualTo("OPERATOR_HAS_ACTED");
+            assertThat(refusal.getMessage())
+                    .startsWith("the pool has changed in the meantime: ")
+                    .contains(text);
+            assertThat(pool()).isEqualTo(before);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V10", "V11"})
+    void whatInstancesAndTimeDoOutdatesNoPreview(RulesVersion rules) {
+        node.log.raiseRules(rules);
+        node.operations().cordon(cordon("c").setForMs(10).build());
+        PreviewOperationResponse seen = preview(PreviewedOperation.PREVIEWED_OPERATION_PAUSE, "");
+        node.log.pass(20);
+        checkIn(instance("d").setLeaseTtlMs(300_000));
+
+        node.operations().pause(shortPause(seen));
+
+        assertThat(pool().getPaused()).isTrue();
+        Command.Operate logged = (Command.Operate) node.log.commands().getLast();
+        assertThat(logged.precondition().orElseThrow().lastAction().isPresent()).isEqualTo(rules == RulesVersion.V11);
+    }
+
+    private static PauseRequest shortPause(PreviewOperationResponse seen) {
+        return PauseRequest.newBuilder()
+                .setPool(POOL)
+                .setForMs(3_000)
+                .setEpoch(seen.getEpoch())
+                .setLastAction(seen.getLastAction())
+                .build();
     }
 
     @Test
@@ -183,7 +256,7 @@ final class PreconditionsTest {
         assertThatThrownBy(() ->
                         node.operations().cordon(cordon("a").setSuccessor("b").build()))
                 .hasMessageContaining("INVALID_ARGUMENT")
-                .hasMessageContaining("must be set if successor is set");
+                .hasMessageContaining("must be set if successor or last_action is set");
     }
 
     private SwitchOverRequest previewedSwitchover(String to) {

@@ -118,7 +118,10 @@ public final class RandomValues {
     }
 
     private Precondition precondition() {
-        return new Precondition(random.nextInt(3), maybe(() -> bool() ? "" : "app-2"));
+        return new Precondition(
+                random.nextInt(3),
+                maybe(() -> bool() ? "" : "app-2"),
+                bool() ? OptionalLong.of(random.nextInt(3)) : OptionalLong.empty());
     }
 
     private PolicyChange policyChange() {

@@ -1,4 +1,4 @@
-package dev.coordinator.cli.fleet;
+package dev.coordinator.server.api.move;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.coordinator.common.move;
+package dev.coordinator.server.api.jobstatus;
 
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobOrBuilder;
@@ -27,7 +27,7 @@ public final class JobTiming {
     }
 
     /** Without a hold, a busy job may never pause, and an idle one may start a run just before the handover. */
-    static boolean needsHold(Job job) {
+    public static boolean needsHold(Job job) {
         return job.getHoldable() && !isHeld(job);
     }
 

@@ -1,9 +1,9 @@
-package dev.coordinator.cli.fleet;
+package dev.coordinator.server.api.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.HashMultiset;
-import dev.coordinator.cli.fleet.EvenAssignment.HostChoice;
+import dev.coordinator.server.api.move.EvenAssignment.HostChoice;
 import dev.coordinator.testing.SearchDepth;
 import java.util.ArrayList;
 import java.util.Collections;

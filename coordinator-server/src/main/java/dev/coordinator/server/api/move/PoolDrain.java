@@ -1,16 +1,16 @@
-package dev.coordinator.common.move;
+package dev.coordinator.server.api.move;
 
-import static dev.coordinator.common.move.MovePlanner.step;
+import static dev.coordinator.server.api.move.MovePlanner.step;
 
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.server.api.query.LabelFilter;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.Suspension;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
@@ -24,25 +24,19 @@ final class PoolDrain {
     private final Pool pool;
     private final List<Instance> instances;
     private final MovePlanner move;
-    private final PreviewDrainRequest request;
-    private final LongFunction<String> durationText;
+    private final String label;
     private final List<Instance> onHost;
     private final List<Instance> elsewhere;
 
     /** The instances of the host that have no cordon yet. */
     private final List<Instance> open;
 
-    PoolDrain(
-            Pool pool,
-            List<Instance> instances,
-            PreviewDrainRequest request,
-            Predicate<Instance> isOnHost,
-            LongFunction<String> durationText) {
-        this.pool = pool;
-        this.instances = instances;
-        this.move = new MovePlanner(pool, instances);
-        this.request = request;
-        this.durationText = durationText;
+    /** @param label {@code KEY=VALUE} */
+    PoolDrain(MovePlanner move, String label, Predicate<Instance> isOnHost) {
+        this.pool = move.pool();
+        this.instances = move.instances();
+        this.move = move;
+        this.label = label;
         this.onHost = instances.stream().filter(isOnHost).toList();
         this.elsewhere = instances.stream().filter(isOnHost.negate()).toList();
         this.open = onHost.stream().filter(each -> !each.hasCordon()).toList();
@@ -50,7 +44,7 @@ final class PoolDrain {
 
     /** The step that ends the drain; empty if the drain has cordoned nothing here. */
     Optional<DrainStep.Builder> undo() {
-        List<String> drained = ids(instances.stream().filter(this::isDrained).toList());
+        List<String> drained = drained();
         return drained.isEmpty()
                 ? Optional.empty()
                 : Optional.of(step(DrainStepKind.DRAIN_STEP_KIND_UNCORDON, "uncordon " + few(drained))
@@ -62,13 +56,17 @@ final class PoolDrain {
      *
      * @param successor the best candidate on another host
      */
-    Optional<DrainStep.Builder> next(Optional<Instance> successor) {
+    Optional<DrainStep.Builder> next(Optional<Instance> successor, MovePlanner.JobCare jobs) {
         boolean hasPrimary = pool.hasPrimary() && ids(onHost).contains(primaryId());
         if (open.isEmpty() && !hasPrimary) {
             return expiringCordon();
         }
-        if (MovePlanner.isMoving(pool)) {
-            return Optional.of(move.awaitHandover());
+        if (move.isMoving()) {
+            return Optional.of(move.awaitHandover()
+                    .setSuccessor(move.nextPrimary()
+                            .filter(elsewhere::contains)
+                            .map(Instance::getInstanceId)
+                            .orElse("")));
         }
         Optional<DrainStep.Builder> obstacle = obstacle(hasPrimary, successor.isPresent());
         if (obstacle.isPresent()) {
@@ -76,7 +74,7 @@ final class PoolDrain {
         }
         if (hasPrimary) {
             String to = successor.orElseThrow().getInstanceId();
-            return Optional.of(move.switchOver(to, "switch over to " + to + ", then cordon " + few(ids(open)), request)
+            return Optional.of(move.switchOver(to, "switch over to " + to + ", then cordon " + few(ids(open)), jobs)
                     .setLosesLastStandby(losesLastStandby()));
         }
         return Optional.of(step(DrainStepKind.DRAIN_STEP_KIND_CORDON, "cordon " + few(ids(open)))
@@ -99,6 +97,16 @@ final class PoolDrain {
                                 skip("no other instance can be primary", "Start or uncordon one on another host")));
     }
 
+    /** The instances that the drain has cordoned. */
+    List<String> drained() {
+        return ids(instances.stream().filter(this::isDrained).toList());
+    }
+
+    /** The instances that the drain has yet to cordon. */
+    List<String> uncordoned() {
+        return ids(open);
+    }
+
     private boolean losesLastStandby() {
         return open.stream().anyMatch(MovePlanner::isEligible)
                 && elsewhere.stream().filter(MovePlanner::isEligible).count() == 1;
@@ -111,7 +119,7 @@ final class PoolDrain {
                 .findFirst()
                 .map(each -> skip(
                         keepsCordon(each) + ", which ends in "
-                                + durationText.apply(each.getCordon().getRemainingMs()),
+                                + DurationText.rough(each.getCordon().getRemainingMs()),
                         "Uncordon it, and drain again"));
     }
 
@@ -136,7 +144,7 @@ final class PoolDrain {
     }
 
     private boolean isDrained(Instance instance) {
-        return DrainPlan.isCordonOf(request.getLabel(), instance.getCordon().getComment());
+        return LabelFilter.isCordonOfDrain(label, instance.getCordon().getComment());
     }
 
     private String primaryId() {
