@@ -1,6 +1,5 @@
 package dev.coordinator.system.cli;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +15,7 @@ import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.InstalledRelease;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.testing.InstalledTools;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

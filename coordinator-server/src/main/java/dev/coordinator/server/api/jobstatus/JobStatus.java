@@ -93,6 +93,8 @@ public record JobStatus(
                 .distinct()
                 .limit(JobRoom.MAX_JOBS)
                 .filter(isWanted)
+                .filter(name -> pool.live() > 0
+                        || !new PendingRequests(pool.checkpoints().values(), name).hasMoved())
                 .sorted()
                 .map(name -> new StatusReader(name, pool, announced, descriptions, wallMillis).read())
                 .toList();

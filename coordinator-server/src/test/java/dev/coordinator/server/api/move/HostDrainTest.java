@@ -1,8 +1,5 @@
 package dev.coordinator.server.api.move;
 
-import dev.coordinator.v1.PoolMove;
-import dev.coordinator.v1.WorkKind;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.Command;
@@ -18,8 +15,11 @@ import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.MovePrimariesRequest;
 import dev.coordinator.v1.MoveState;
+import dev.coordinator.v1.PoolMove;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
+import dev.coordinator.v1.WorkKind;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -144,7 +144,10 @@ final class HostDrainTest {
             fleet.change(
                     pool,
                     "b1",
-                    request -> request.getWorkBuilder().setStartedEpoch(0).getHostBuilder().setKind(WorkKind.WORK_KIND_GROUP));
+                    request -> request.getWorkBuilder()
+                            .setStartedEpoch(0)
+                            .getHostBuilder()
+                            .setKind(WorkKind.WORK_KIND_GROUP));
         }
         Move move = fleet.begin(drain());
         fleet.passUntil("the handovers", () -> {
@@ -347,7 +350,7 @@ final class HostDrainTest {
 
         assertThat(List.of(ofA.finish(), ofB.finish()))
                 .flatExtracting(move -> move.pools.values())
-.extracting(PoolMove::getState)
+                .extracting(PoolMove::getState)
                 .containsExactlyInAnyOrder(MoveState.MOVE_STATE_DONE, MoveState.MOVE_STATE_LEFT);
         assertThat(fleet.pool("orders").getState()).isEqualTo(PoolState.POOL_STATE_HELD);
     }

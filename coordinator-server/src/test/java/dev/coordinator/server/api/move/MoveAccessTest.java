@@ -1,11 +1,11 @@
 package dev.coordinator.server.api.move;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.api.AccessControlledNode;
 import dev.coordinator.server.api.move.TestFleet.Move;
 import dev.coordinator.v1.MovePrimariesRequest;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,11 +1,11 @@
 package dev.coordinator.server.api.move;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.api.move.TestFleet.Move;
 import dev.coordinator.v1.MovePrimariesRequest;
 import dev.coordinator.v1.PoolSettings;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,9 +1,9 @@
 package dev.coordinator.server.api.move;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.v1.MovePrimariesRequest;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

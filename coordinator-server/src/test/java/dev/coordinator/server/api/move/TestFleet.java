@@ -1,7 +1,5 @@
 package dev.coordinator.server.api.move;
 
-import java.util.Objects;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,11 +38,13 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -198,9 +198,13 @@ final class TestFleet {
                 .getPoolsList()) {
             if (pool.getState() == PoolState.POOL_STATE_DRAINING && stubborn.contains(pool.getName())) {
                 node.log.pass(pool.getCallOffInMs());
-checkIn(instance(pool.getName(), pool.getPrimary().getInstanceId()).clone().setHoldingEpoch(pool.getPrimary().getEpoch()));
+                checkIn(instance(pool.getName(), pool.getPrimary().getInstanceId())
+                        .clone()
+                        .setHoldingEpoch(pool.getPrimary().getEpoch()));
             } else if (pool.getState() == PoolState.POOL_STATE_DRAINING) {
-                checkIn(instance(pool.getName(), pool.getPrimary().getInstanceId()).clone().setRelease(true));
+                checkIn(instance(pool.getName(), pool.getPrimary().getInstanceId())
+                        .clone()
+                        .setRelease(true));
                 checkIn(instance(pool.getName(), pool(pool.getName()).getDesignated()));
             }
         }
