@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -118,6 +120,21 @@ final class ShedLockMigrationIT {
 
         cluster.advance(Duration.ofHours(1));
         assertThat(senders).containsExactly("second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "40, 0"})
+    void runIsMadeUpAfterAnElectionButNotAfterAnOutage(int secondsWithoutNodes, int runs) {
+        start("first", InvoiceJob.class, ShedLock.class, Scheduling.class);
+        pause.resume();
+        cluster.advance(Duration.ofMinutes(59).plusSeconds(58));
+
+        cluster.stopNodes();
+        cluster.advance(Duration.ofSeconds(secondsWithoutNodes));
+        cluster.startNodes();
+        cluster.advance(Duration.ofMinutes(5));
+
+        assertThat(senders).hasSize(runs);
     }
 
     @EnableScheduling

@@ -20,8 +20,14 @@ public record JobDefinition(
     public static final Duration MIN_CATCH_UP = Duration.ofSeconds(1);
     public static final Duration MAX_CATCH_UP = Duration.ofDays(365);
 
-    /** Time to catch up of a job that may also run without a record. Due times from before a term are only reported. */
+    /**
+     * Time to catch up of a job that may also run without a record. A due time is only reported if it precedes the term, or if
+     * an outage has delayed its start.
+     */
     public static final Duration OWN_TERM_ONLY = Duration.ZERO;
+
+    /** Enough for an election. */
+    private static final long LATEST_START_IN_OWN_TERM_SECONDS = 5;
 
     /**
      * Returns a job with the default options, for a line as in a crontab that ends with its time zone.
@@ -59,9 +65,11 @@ public record JobDefinition(
 
     /** Returns this job as a primary plans it, whose term has begun so many seconds ago. */
     public JobDefinition inTermOfAge(long seconds) {
-        return catchUp.equals(OWN_TERM_ONLY)
-                ? new JobDefinition(name, schedule, Duration.ofSeconds(seconds - 1), repeatsInterrupted, scheduleText)
-                : this;
+        if (!catchUp.equals(OWN_TERM_ONLY)) {
+            return this;
+        }
+        Duration inTerm = Duration.ofSeconds(Math.min(seconds - 1, LATEST_START_IN_OWN_TERM_SECONDS));
+        return new JobDefinition(name, schedule, inTerm, repeatsInterrupted, scheduleText);
     }
 
     private static Duration checkSeconds(String what, Duration time) {
