@@ -44,9 +44,14 @@ class SimulatedPool:
         return self.refusals.get(to, Outcome(OK, "", ""))
 
     def as_admin(self, *arguments: str) -> Outcome:
-        findings = [{"check": "part-down", "text": f"not everything works on h2: {self.part_down}"}] if self.part_down else []
+        finding = {"check": "part-down", "text": f"not everything works on h2: {self.part_down}"}
         primary = {"instanceId": self.primary, "epoch": str(self.epoch)} if self.primary else {}
-        pool = {"primary": primary, "paused": self.is_paused, "lastChange": {"cause": f"CHANGE_CAUSE_{self.cause}"}, "findings": findings}
+        pool = {
+            "primary": primary,
+            "paused": self.is_paused,
+            "lastChange": {"cause": f"CHANGE_CAUSE_{self.cause}"},
+            "findings": [finding] if self.part_down else [],
+        }
         problems = [{"kind": "HOST_PROBLEM_KIND_TERM_FAILED", "text": self.failure}] if self.failure else []
         report = {
             "pool": {"pool": pool},
