@@ -140,7 +140,7 @@ final class CronIT {
                 # name: slow
                 # time-limit: 1s
                 * * * * * * sleep 600 &
-                """, "--error-lines=2", "--quiet");
+                """, "--error-lines=2", "--quiet", "--wait-for-jobs=0s");
         awaitLog("errors", "a", "hangs: waits");
         awaitLog("errors", "a", "exited with 2");
         assertThat(cluster.run("jobs", "stop", "cron/errors", "hangs"))

@@ -169,11 +169,13 @@ final class RunCheckpointsIT {
                 .body();
     }
 
+    /** Only an instance that is in the pool describes the schedule. */
     private void assertJob(String result) {
+        String schedule = result.equals("running") ? "0 0 29 2 \\* +Asia/Tokyo" : "- +-";
         assertThat(cluster.run("pool", pool)).isZero();
         assertThat(cluster.output())
                 .containsPattern("JOB +SCHEDULE +ZONE +LAST RUN +RESULT +NEXT RUN")
-                .containsPattern("\nbackup +0 0 29 2 \\* +Asia/Tokyo +\\S+ +" + result + " +\\d{4}-02-2[89]");
+                .containsPattern("\nbackup +" + schedule + " +\\S+ +" + result + " +\\d{4}-02-2[89]");
     }
 
     /** Runs a script whose output is collected. */
