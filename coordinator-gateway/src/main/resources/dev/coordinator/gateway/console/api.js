@@ -1,6 +1,6 @@
 /** Client of the node's HTTP API. Sends the token of the signed-in user. */
 
-import { parseResponse } from './format.js';
+import { parseResponse, withLocalTimes } from './format.js';
 import { token } from './session.js';
 
 /** The node rejected the request. `message` is its own text. */
@@ -14,6 +14,11 @@ export class ApiError extends Error {
   /** Whether the error is temporary, for example because there is no leader. */
   get isTemporary() {
     return this.status === 503 || this.status === 504 || this.status === 429;
+  }
+
+  /** Whether the token is invalid, or lacks a permission. */
+  get isDenial() {
+    return this.status === 401 || this.status === 403;
   }
 }
 
@@ -35,8 +40,8 @@ export function apiUrl(path, parameters = {}) {
 }
 
 /**
- * Sends a GET request. @param {{patience?: number, signal?: AbortSignal}} [options] patience is the timeout in
- * milliseconds
+ * Sends a GET request. @param {{patience?: number, signal?: AbortSignal, bearer?: string}} [options] patience is the
+ * timeout in milliseconds; bearer replaces the stored token
  */
 export function get(path, parameters = {}, options = {}) {
   return send('GET', apiUrl(path, parameters), undefined, options);
@@ -47,11 +52,11 @@ export function post(path, body, options = {}) {
   return send('POST', apiUrl(path), body, { patience: 35_000, ...options });
 }
 
-export function authorization() {
-  return token() ? { Authorization: `Bearer ${token()}` } : {};
+export function authorization(bearer = token()) {
+  return bearer ? { Authorization: `Bearer ${bearer}` } : {};
 }
 
-async function send(method, url, body, { patience = 5_000, signal } = {}) {
+async function send(method, url, body, { patience = 5_000, signal, bearer } = {}) {
   const ending = new AbortController();
   const end = () => ending.abort();
   const timer = setTimeout(end, patience);
@@ -62,7 +67,7 @@ async function send(method, url, body, { patience = 5_000, signal } = {}) {
     }
   }
   try {
-    const headers = { Accept: 'application/json', ...authorization() };
+    const headers = { Accept: 'application/json', ...authorization(bearer) };
     const request = {
       method,
       headers,
@@ -103,7 +108,7 @@ export async function toError(response) {
   try {
     const status = JSON.parse(await response.text());
     const info = (status.details || []).find((each) => String(each['@type']).endsWith('google.rpc.ErrorInfo'));
-    return new ApiError(response.status, info ? info.reason : '', String(status.message));
+    return new ApiError(response.status, info ? info.reason : '', withLocalTimes(String(status.message)));
   } catch {
     return new Unreachable(`${response.status} ${response.statusText}, not sent by a node`.replace(' ,', ','));
   }

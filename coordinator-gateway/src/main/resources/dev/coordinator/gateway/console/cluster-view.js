@@ -10,6 +10,7 @@ import { micros, rough } from './durations.js';
 import { Feed } from './feed.js';
 import { bytes, localTime, words } from './format.js';
 import { badge, card, counted, empty, factList, findingList, icon, number } from './parts.js';
+import { countVoters, isReachable, silentNodes, whyNoQuorum } from './quorum.js';
 import { linkCard, readSites, siteCard } from './site-cards.js';
 
 const PAUSE_MS = 3_000;
@@ -28,10 +29,6 @@ export function clusterFindings({ status, activity }) {
   const rank = (each) => (each.severity === 'SEVERITY_PROBLEM' ? 0 : 1);
   return [...unique.values()].sort((one, other) => rank(one) - rank(other));
 }
-
-/** @type {(node: ClusterNode, status: Status) => boolean} */
-export const isReachable = (node, status) =>
-  node.nodeId === status.nodeId || (node.withinReach ?? (node.behind !== undefined || node.nodeId === status.leaderId));
 
 /** @implements {Page} */
 export class ClusterView {
@@ -76,7 +73,7 @@ export class ClusterView {
   #content(cluster) {
     const { status, activity } = cluster;
     const findings = clusterFindings(cluster);
-    const [tone, sentence] = quorum(status, findings);
+    const [tone, sentence] = this.source.isStale ? staleHealth(this.#context) : quorum(status, findings);
     const leader = status.nodes.find((node) => node.nodeId === status.leaderId);
     /** @param {ClusterNode} node */
     const show = (node) =>
@@ -112,21 +109,29 @@ export class ClusterView {
   }
 }
 
+/**
+ * The headline while the data is stale, also for the overview.
+ *
+ * @type {(context: Context) => [Tone, string]}
+ */
+export function staleHealth({ cluster }) {
+  return cluster.data && cluster.source.error.startsWith('no quorum')
+    ? ['bad', `No quorum, so no lease is granted or renewed: ${whyNoQuorum(cluster.data.status)}.`]
+    : ['doubtful', 'The health of the cluster is unknown, because its data can’t be read.'];
+}
+
 /** @type {(status: Status, findings: Finding[]) => [Tone, string]} */
 function quorum(status, findings) {
-  if (status.leaderId === '') {
-    return ['bad', `${status.nodeId} knows no leader. Without one, no lease is granted or renewed.`];
-  }
-  const voters = status.nodes.filter((node) => node.standing !== 'NODE_STANDING_JOINING');
-  const up = voters.filter((node) => isReachable(node, status)).length;
-  const byLinks = status.criticalNodeIds.length > 0 ? status.criticalNodeIds.length - 1 : Infinity;
-  const spare = Math.min(byLinks, up - (Math.floor(voters.length / 2) + 1));
+  const { all, silent, spare: byVoters } = countVoters(status);
+  const up = all - silent.length;
+  const spare = Math.min(byVoters, status.criticalNodeIds.length > 0 ? status.criticalNodeIds.length - 1 : Infinity);
   const isBad = findings.some((each) => each.severity === 'SEVERITY_PROBLEM');
-  return [
-    isBad ? 'bad' : findings.length > 0 || up < voters.length ? 'doubtful' : 'good',
-    `${up} of ${counted(voters.length, 'voter')} ${up === 1 ? 'responds' : 'respond'}, so ` +
-      `${spare > 0 ? number(spare) : 'none'} may fail. ${status.leaderId} is the leader in term ${status.term}.`,
+  const sentences = [
+    silentNodes(status),
+    `${up} of ${counted(all, 'voter')} ${up === 1 ? 'responds' : 'respond'}, so ${spare > 0 ? number(spare) : 'none'} may fail`,
+    status.leaderId && `${status.leaderId} is the leader in term ${status.term}`,
   ];
+  return [isBad ? 'bad' : findings.length > 0 || up < all ? 'doubtful' : 'good', `${sentences.filter(Boolean).join('. ')}.`];
 }
 
 /** @type {(node: ClusterNode, status: Status) => [Tone, string]} */

@@ -3,9 +3,13 @@
 import { fill, h, rememberFocus, setAttribute } from './dom.js';
 
 let openDialog = null;
+let withdrawOpen = () => {};
 
 /** Whether a dialog is open. */
 export const isOpen = () => openDialog !== null;
+
+/** Closes the open dialog. One that waits for its response stays to show it, but can't be confirmed again. */
+export const withdraw = () => withdrawOpen();
 
 /** Form field with its label. */
 export function field(label, input, hint) {
@@ -17,7 +21,7 @@ export function field(label, input, hint) {
  *
  * @param {{title: string, content: Array, confirm?: string, confirmed?: () => Promise<boolean>}} asked
  *     `confirmed` returns whether to close the dialog; until then its buttons are disabled
- * @returns {{fail: (text: string) => void, enable: (isEnabled: boolean) => void, close: () => void}}
+ * @returns {{fail: (text: string) => void, enable: (isEnabled: boolean) => void}}
  */
 export function open(asked) {
   if (openDialog) {
@@ -57,7 +61,7 @@ export function open(asked) {
   /** A request that was sent can't be taken back, so the dialog stays until its result is known. */
   async function submit(event) {
     event.preventDefault();
-    if (!asked.confirmed || confirm.disabled) {
+    if (!confirm?.isConnected || confirm.disabled) {
       return;
     }
     fill(errorLine);
@@ -75,6 +79,7 @@ export function open(asked) {
 
   document.body.append(dialog);
   openDialog = dialog;
+  withdrawOpen = () => (isBusy ? confirm.remove() : dialog.close());
   dialog.showModal();
   return {
     fail: (text) => fill(errorLine, text),
@@ -82,7 +87,6 @@ export function open(asked) {
       isEnabled = whether;
       showButtons();
     },
-    close: () => dialog.close(),
   };
 }
 

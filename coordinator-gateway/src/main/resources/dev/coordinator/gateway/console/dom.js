@@ -90,8 +90,8 @@ export function fill(element, ...children) {
 
 /**
  * Makes the content of an element equal to these children, but keeps the elements that it has. So the focus, a
- * selection, typed text and a button that is being pressed survive. Elements are recognized by `id`, `data-key` or
- * `data-action`, and otherwise by their order.
+ * selection, typed text and a button that is being pressed survive. Elements are recognized by `id` or `data-key`,
+ * and otherwise by their order.
  *
  * @param {Element} parent
  * @param {...Child} children
@@ -122,9 +122,7 @@ export function patch(parent, ...children) {
 
 /** @param {Node} node */
 function keyOf(node) {
-  return node instanceof Element
-    ? `${node.nodeName} ${node.id || node.getAttribute('data-key') || node.getAttribute('data-action') || ''}`
-    : '';
+  return node instanceof Element ? `${node.nodeName} ${node.id || node.getAttribute('data-key') || ''}` : '';
 }
 
 /**
@@ -153,16 +151,13 @@ function update(present, wanted) {
 }
 
 /**
- * Remembers the focus, and returns a function that restores it. If the page has replaced a button by then, as "Pause"
- * by "Resume", the button in its place gets the focus, or else the heading.
+ * Remembers the focus, and returns a function that restores it. If its element has gone by then, the heading gets the
+ * focus: on another button, the next Enter would begin an action that the user hasn't chosen.
  */
 export function rememberFocus() {
   const focused = document.activeElement;
-  const group = focused?.closest('.buttons, tr');
-  const buttons = () => (group?.isConnected ? [...group.querySelectorAll('button')] : []);
-  const place = buttons().findIndex((button) => button === focused);
   return () => {
-    const next = focused?.isConnected ? focused : (buttons()[place] ?? buttons().at(-1) ?? document.querySelector('main h1'));
+    const next = focused?.isConnected ? focused : document.querySelector('main h1');
     if (next instanceof HTMLElement && next !== document.activeElement) {
       next.focus({ preventScroll: true });
     }

@@ -51,13 +51,13 @@ function entry(group, now) {
   const isSingle = group.count === 1;
   const headline = isSingle
     ? [timelineLink(latest), ' ', group.text, latest.host && h('small', {}, `host ${latest.host}`)]
-    : [group.pool && [h('a', { href: toPool(group.pool) }, group.pool), ' '], h('a', { class: 'group', href: toEvents(group) }, group.text)];
+    : [group.pool && [h('a', { href: toPool(group.pool) }, group.pool), ' '], h('span', { class: 'group' }, group.text)];
   return h(
     'li',
     { class: tone, 'data-key': keyOf(group) },
     icon(tone),
     h('div', {}, h('p', {}, severity(group), headline), output(group), !isSingle && members(group, now)),
-    h('time', { datetime: group.firstTime }, period(group, now)),
+    h('time', { datetime: group.firstTime }, period(group.firstTime, endOf(group), now)),
   );
 }
 
@@ -65,14 +65,14 @@ function entry(group, now) {
 function briefEntry(group, now) {
   const [latest] = group.events;
   const line = [severity(group), group.pool && [h('strong', { class: 'pool-name', title: group.pool }, group.pool), ' '], label(group)];
-  const aside = h('time', { datetime: group.lastTime }, localTime(group.lastTime).slice(11, 16));
-  const link = group.count === 1 ? timelineLink(latest, 'Timeline') : h('a', { href: toEvents(group) }, counted(group.count, 'event'));
+  const aside = h('time', { datetime: endOf(group) }, localTime(endOf(group)).slice(11, 16));
+  const link = group.count === 1 ? timelineLink(latest, 'Timeline') : similarEvents(group);
   return foldedItem(
     { key: keyOf(group), tone: toneOf(group.severity), line, aside },
     h('p', {}, group.pool && `${group.pool}: `, group.text),
     latest && !group.text.includes(latest.text) && h('p', {}, 'Latest: ', !group.pool && `${latest.pool}: `, latest.text),
     output(group),
-    h('small', {}, period(group, now), group.host && ` · host ${group.host}`, ' · ', link),
+    h('small', {}, period(group.firstTime, endOf(group), now), group.host && ` · host ${group.host}`, ' · ', link),
   );
 }
 
@@ -116,19 +116,30 @@ function output({ pool, events }) {
   return errorOutput(run) || (run?.kind === 'JOB_INCIDENT_KIND_FAILED' && missingErrorOutput(run.instanceId));
 }
 
-/** @type {(group: EventGroup, now: number) => string} */
-function period({ firstTime, lastTime }, now) {
-  const isMoment = clock(firstTime, now) === clock(lastTime, now);
-  return clock(firstTime, now) + (isMoment ? '' : ` to ${clock(lastTime, Date.parse(firstTime))}`);
+/**
+ * A failover begins with its outage, and ends at the time that the history shows for it.
+ *
+ * @param {EventGroup} group
+ */
+const endOf = ({ events, lastTime }) => events[0]?.endTime ?? lastTime;
+
+/** @type {(start: string, end: string, now: number) => string} */
+function period(start, end, now) {
+  const isMoment = clock(start, now) === clock(end, now);
+  return clock(start, now) + (isMoment ? '' : ` to ${clock(end, Date.parse(start))}`);
 }
 
 /** @type {(group: EventGroup, now: number) => HTMLElement} */
-function members({ events, count }, now) {
+function members(group, now) {
+  const { events, count } = group;
+  /** @param {PoolEvent} each */
+  const line = (each) => h('li', {}, h('time', {}, period(each.time, each.endTime ?? each.time, now)), ' ', timelineLink(each), ' ', each.text);
   return h(
     'details',
     {},
     h('summary', {}, events.length < count ? `The latest ${events.length} of ${number(count)} events` : counted(count, 'event')),
-    h('ul', { class: 'members' }, events.map((each) => h('li', {}, h('time', {}, clock(each.time, now)), ' ', timelineLink(each), ' ', each.text))),
+    h('ul', { class: 'members' }, events.map(line)),
+    similarEvents(group),
   );
 }
 
@@ -144,13 +155,14 @@ function timelineLink({ pool, time, outageMs, ongoing }, text = pool) {
 }
 
 /**
- * Link to the single events of a group.
+ * Link to the single events of a group. Other events of that time may have the same cause, so it promises no number.
  *
  * @param {EventGroup} group
  */
-function toEvents({ firstTime, lastTime, pool, host, cause }) {
+function similarEvents({ firstTime, lastTime, pool, host, cause }) {
   const range = { since: String(Date.parse(firstTime)), until: String(Date.parse(lastTime) + 1) };
-  return toPage('events', { ...range, q: pool, host, cause: words(cause, 'EVENT_CAUSE_'), ungrouped: 'yes' });
+  const href = toPage('events', { ...range, q: pool, host, cause: words(cause, 'EVENT_CAUSE_'), ungrouped: 'yes' });
+  return h('a', { href }, 'These and similar events');
 }
 
 /**

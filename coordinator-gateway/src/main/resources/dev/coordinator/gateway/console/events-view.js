@@ -76,10 +76,8 @@ export class EventsView {
     this.#feed.poke();
   }
 
-  /** By the node's clock, as soon as that is known. */
   get #now() {
-    const known = this.#feed.data;
-    return known ? Math.round(Number(known.wallTimeMs) + this.#feed.age) : Number(this.#context.cluster.data?.status.wallTimeMs ?? Date.now());
+    return Math.round(this.#context.now);
   }
 
   /**

@@ -23,7 +23,8 @@ export async function follow(parameters, handlers, signal) {
   let attempt = 0;
   while (!signal.aborted) {
     try {
-      await once(parameters, last, signal, {
+      const request = { headers: last ? { 'Last-Event-ID': last } : {} };
+      await readEvents(apiUrl('pools:watch', parameters), request, signal, {
         up: handlers.up,
         event: (kind, data, id) => {
           last = id || last;
@@ -47,15 +48,15 @@ export async function follow(parameters, handlers, signal) {
   }
 }
 
-async function once(parameters, last, signal, handlers) {
+/** Sends a request, and passes on the events of its response. The end of the stream counts as a failure. */
+export async function readEvents(url, request, signal, handlers) {
   const ending = new AbortController();
   const end = () => ending.abort();
   signal.addEventListener('abort', end, { once: true });
   let timer = setTimeout(end, SILENCE_MS);
   try {
-    const headers = { Accept: 'text/event-stream', ...authorization(), ...(last ? { 'Last-Event-ID': last } : {}) };
-    const url = apiUrl('pools:watch', parameters);
-    const response = await fetch(url, { headers, signal: ending.signal, cache: 'no-store', redirect: 'error' });
+    const headers = { Accept: 'text/event-stream', ...authorization(), ...request.headers };
+    const response = await fetch(url, { ...request, headers, signal: ending.signal, cache: 'no-store', redirect: 'error' });
     if (!response.ok) {
       throw await toError(response);
     }

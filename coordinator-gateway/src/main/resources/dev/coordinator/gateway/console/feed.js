@@ -16,26 +16,28 @@ export class Feed {
   #at = 0;
   #read;
   #pause;
-  #nodeId;
-  #changed;
+  #context;
   #soon = new WakeableDelay();
   #round = new AbortController();
 
   /**
    * @param {(consistency: string, signal: AbortSignal) => Promise<T>} read
    * @param {number} pause between two reads, in milliseconds
-   * @param {{cluster: {data: {status: {nodeId: string}} | null}, redraw: () => void}} context
+   * @param {{cluster: {source: Source, data: {status: {nodeId: string}} | null}, redraw: () => void}} context
    */
   constructor(read, pause, context) {
     this.#read = read;
     this.#pause = pause;
-    this.#nodeId = () => context.cluster.data?.status.nodeId ?? '';
-    this.#changed = context.redraw;
+    this.#context = context;
   }
 
   /** Milliseconds since the data was read. They stand still while it is stale. */
   get age() {
-    return this.source.since(this.#at);
+    return Math.min(this.source.since(this.#at), this.#context.cluster.source.since(this.#at));
+  }
+
+  get #nodeId() {
+    return this.#context.cluster.data?.status.nodeId ?? '';
   }
 
   /** The data has changed: reads it again soon. */
@@ -67,7 +69,7 @@ export class Feed {
   async #attempt(signal) {
     try {
       await this.#take('CONSISTENCY_LINEARIZABLE', signal);
-      this.source.fresh(this.#nodeId());
+      this.source.fresh(this.#nodeId);
       return true;
     } catch (failure) {
       if (!signal.aborted) {
@@ -75,7 +77,7 @@ export class Feed {
       }
       return signal.aborted;
     } finally {
-      this.#changed();
+      this.#context.redraw();
     }
   }
 
@@ -90,9 +92,11 @@ export class Feed {
     if (failure instanceof ApiError && failure.isTemporary) {
       try {
         await this.#take('CONSISTENCY_STALE', signal);
-        this.source.readFromOneNode(this.#nodeId(), failure);
-      } catch {
-        // The first failure is shown.
+        this.source.readFromOneNode(this.#nodeId, failure);
+      } catch (second) {
+        if (!signal.aborted) {
+          this.source.stop(second);
+        }
       }
     }
   }

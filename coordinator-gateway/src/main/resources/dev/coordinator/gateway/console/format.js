@@ -28,14 +28,16 @@ export function localTime(timestamp) {
   return `${day} ${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())}`;
 }
 
-/**
- * Parses a response of the API. The node writes UTC into its sentences, which have a severity; the page shows all times
- * in the browser's zone.
- */
+/** The node writes UTC into its sentences; the page shows all times in the browser's zone. */
+export const withLocalTimes = (text) => text.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, (time) => localTime(time) || time);
+
+/** Parses a response of the API. A sentence has a severity, or is in a list; a label may be named "text" too. */
 export function parseResponse(json) {
   return JSON.parse(json, function (key, value) {
-    const isSentence = key === 'text' && String(this.severity).startsWith('SEVERITY_');
-    return isSentence ? value.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, (time) => localTime(time) || time) : value;
+    if (key === 'text' && Array.isArray(value)) {
+      return value.map(withLocalTimes);
+    }
+    return key === 'text' && String(this.severity).startsWith('SEVERITY_') ? withLocalTimes(value) : value;
   });
 }
 

@@ -1,376 +1,225 @@
-/**
- * Drain of a host, and its end. The node says what each pool needs next, and this tab does it with the ordinary
- * operations, a few pools at a time. It moves a primary only as the preview has shown. After an interruption it can be
- * repeated, also with `coordctl drain`.
- */
+/** Drain of a host, and its end. The node carries it out in one call, whose plan and progress this shows. */
 
-/** @import {Context, Instance} from './types.js' */
+/** @import {Preview} from './request-form.js' */
+/** @import {Context} from './types.js' */
 
 /**
- * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string, successor: string,
- *   job: string, holdJobs: boolean, warning: string, remedy: string, losesLastStandby: boolean, epoch: string}} DrainStep
- * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview
+ * @typedef {{pool: string, state: string, from: string, to: string, instanceIds: string[], note: string, job: string,
+ *   losesLastStandby: boolean, epoch: string, lastAction: string}} PoolMove
+ * @typedef {{drain?: string, undoDrain?: string, interruptJobs: boolean}} Goal
  */
 
 import { announce } from './announce.js';
-import { ApiError, encodeName, get, post } from './api.js';
-import { delay } from './backoff.js';
-import { open } from './dialog.js';
-import { fill, h } from './dom.js';
-import { PATIENCE_MS, RETRY_MS, awaitStart, patiently } from './drain-waits.js';
-import { command, commandLine, counted, icon, notice, number } from './parts.js';
-import { MAX_COMMENT, RequestForm, isRefusedByState, isTemporary, messageOf, operationFailed } from './request-form.js';
+import { ApiError, apiUrl } from './api.js';
+import { h } from './dom.js';
+import { readEvents } from './events.js';
+import { actionButton, clock, commandLine, counted, listed, notice, number } from './parts.js';
+import { MAX_COMMENT, RequestForm, messageOf, sentences } from './request-form.js';
 import { toPool } from './route.js';
 
-const AT_ONCE = 3;
-const POLL_MS = 400;
-const MAX_INSTANCES = 1_000;
-/** The cordons, and again for instances that join in the meantime. */
-const MAX_ROUNDS = 3;
-/** For running jobs, in all pools together. The same as the default of `coordctl drain`. */
-const JOB_PATIENCE_MS = 600_000;
+const LISTED_POOLS = 200;
 
-/** @param {DrainStep} step */
-const kindOf = (step) => step.kind.replace('DRAIN_STEP_KIND_', '');
+/** One call of `primaries:move`, with what the node has reported so far. */
+class Move {
+  /** @type {Map<string, PoolMove>} */
+  pools = new Map();
+  /** @type {string[]} */
+  warnings = [];
+  #isFinished = false;
+  #ending = new AbortController();
 
-/** @type {(request: object) => Promise<DrainPreview>} */
-const preview = (request) => patiently(() => get('hosts:previewDrain', request, { patience: PATIENCE_MS }));
+  /**
+   * @param {object} body
+   * @param {() => void} changed is called after each message
+   */
+  async run(body, changed) {
+    const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
+    /** @type {(kind: string, data: {pools: PoolMove[], summary?: {warnings: string[]}, finished: boolean, message: string}) => void} */
+    const event = (kind, data) => {
+      if (kind === 'failure') {
+        throw new ApiError(503, '', data.message);
+      }
+      data.pools.forEach((each) => this.pools.set(each.pool, each));
+      this.warnings = data.summary?.warnings ?? this.warnings;
+      this.#isFinished = data.finished;
+      changed();
+    };
+    try {
+      await readEvents(apiUrl('primaries:move'), request, this.#ending.signal, { up: () => {}, event });
+    } catch (failure) {
+      if (!this.#isFinished) {
+        throw this.#ending.signal.aborted ? new Error('you stopped it') : failure;
+      }
+    }
+  }
 
-/** @param {DrainStep} step */
-const stepText = (step) =>
-  [
-    step.text,
-    step.warning && `; ${step.warning}`,
-    step.losesLastStandby ? '; no standby remains' : '',
-    step.remedy && `. ${step.remedy}`,
-  ].join('');
+  stop() {
+    this.#ending.abort();
+  }
 
-/** @param {{pool: string, text: string}[]} steps */
-const stepList = (steps) =>
-  h(
-    'ul',
-    // It scrolls, which the keyboard can do only if it has the focus.
-    { class: 'steps', tabindex: 0 },
-    steps.map((step) => h('li', {}, h('a', { href: toPool(step.pool) }, step.pool), `: ${step.text}`)),
-  );
-
-/**
- * @typedef {object} Run
- * @property {string} label
- * @property {boolean} undo
- * @property {{comment: string, requestedBy: string}} body of its requests
- * @property {string} drainedLabels
- * @property {boolean} interruptsJobs
- * @property {number} began
- * @property {DrainStep[]} waiting the first step of each pool that has not been started
- * @property {Set<string>} waitingForJobs pools
- * @property {number} total
- * @property {number} done
- * @property {{pool: string, text: string}[]} left pools that were not finished, with the reason
- * @property {boolean} truncated
- * @property {boolean} isStopped
- * @property {boolean} hasEnded
- */
+  /** @param {...string} states such as `PLANNED` */
+  in(...states) {
+    return [...this.pools.values()].filter((each) => states.includes(each.state.replace('MOVE_STATE_', '')));
+  }
+}
 
 export class HostDrain {
   #context;
-  /** @type {Run | null} */
+  /** @type {{goal: Goal, move: Move, end?: {time: number, failure: string}} | null} */
   #run = null;
 
   /** @param {Context} context */
   constructor(context) {
     this.#context = context;
-    addEventListener('beforeunload', (event) => this.isRunning && event.preventDefault());
+    addEventListener('beforeunload', (event) => this.#isRunning && event.preventDefault());
   }
 
-  get isRunning() {
-    return this.#run !== null && !this.#run.hasEnded;
+  get #isRunning() {
+    return this.#run !== null && !this.#run.end;
   }
 
   /**
-   * Opens the dialog.
-   *
    * @param {string} label `KEY=VALUE`
-   * @param {boolean} undo
+   * @param {{mayDrain: boolean, mayEnd: boolean}} state of the instances with that label
    */
-  async ask(label, undo) {
-    const form = new RequestForm();
-    /** @type {DrainPreview | null} */
-    let plan = null;
-    const interrupt = h('input', { type: 'checkbox', name: 'interrupt-jobs' });
-    const jobChoice = h('div', {});
-    const dialog = open({
-      title: undo ? `End the drain of ${label}` : `Drain ${label}`,
-      confirm: undo ? 'End drain' : 'Drain',
-      content: [form.effect, jobChoice, form.fields()],
-      confirmed: async () => {
-        if (plan !== null) {
-          const comment = undo ? form.comment : [plan.comment, form.comment].filter(Boolean).join(': ');
-          this.#start({ label, undo, interruptsJobs: interrupt.checked }, plan, { comment, requestedBy: form.requestedBy() });
-        }
-        return true;
-      },
-    });
-    const showCommand = () => {
-      const options = { label, undo, 'interrupt-jobs': interrupt.checked, comment: form.comment };
-      fill(form.equivalent, command(commandLine('drain', [], options)));
-    };
-    const showPlan = async () => {
-      showCommand();
-      dialog.enable(false);
-      interrupt.disabled = true;
-      try {
-        plan = await preview({ label, undo, interrupt_jobs: interrupt.checked });
-        form.reason.maxLength = Math.max(1, MAX_COMMENT - plan.comment.length - 2);
-        fill(form.effect, describe(plan, undo));
-        if (plan.steps.some((step) => step.job)) {
-          fill(jobChoice, h('label', {}, interrupt, ' Interrupt running jobs instead of waiting for them'));
-        }
-        dialog.enable(plan.steps.some((step) => kindOf(step) !== 'SKIP'));
-      } catch (failure) {
-        fill(form.effect, h('p', {}, `There is no preview: ${messageOf(failure)}`));
-      }
-      interrupt.disabled = false;
-    };
-    form.reason.oninput = showCommand;
-    interrupt.onchange = showPlan;
-    form.reason.focus();
-    await showPlan();
+  buttons(label, { mayDrain, mayEnd }) {
+    return (
+      this.#context.rights.mayOperate() &&
+      !this.#isRunning && [
+        mayEnd && actionButton(`undrain ${label}`, 'End drain…', () => this.#ask(label, true), label),
+        mayDrain && actionButton(`drain ${label}`, 'Drain…', () => this.#ask(label, false), label),
+      ]
+    );
   }
 
-  /** @type {(what: Pick<Run, 'label' | 'undo' | 'interruptsJobs'>, plan: DrainPreview, body: Run['body']) => Promise<void>} */
-  #start = async (what, plan, body) => {
-    // Pools that wait for a job come last, so that they don't hold up the others.
-    const waiting = [...plan.steps.filter((step) => !step.job), ...plan.steps.filter((step) => step.job)];
-    /** @type {Run} */
-    const run = {
-      ...what,
-      body,
-      drainedLabels: plan.drainedLabels,
-      began: performance.now(),
-      waiting,
-      waitingForJobs: new Set(),
-      total: waiting.length,
-      done: 0,
-      left: [],
-      truncated: plan.truncated,
-      isStopped: false,
-      hasEnded: false,
+  /**
+   * @param {string} label
+   * @param {boolean} undo
+   */
+  #ask(label, undo) {
+    const interrupt = h('input', { type: 'checkbox', name: 'interrupt-jobs' });
+    new RequestForm(this.#context, {
+      title: undo ? `End the drain of ${label}` : `Drain ${label}`,
+      confirm: undo ? 'End drain' : 'Drain',
+      above: !undo && h('label', {}, interrupt, ' Interrupt running jobs instead of waiting for them'),
+      maxComment: Math.max(1, MAX_COMMENT - `undo drain ${label}: `.length),
+      command: (comment) => commandLine('drain', [], { label, undo, 'interrupt-jobs': interrupt.checked, comment }),
+      preview: () => this.#preview({ [undo ? 'undoDrain' : 'drain']: label, interruptJobs: interrupt.checked }),
+    });
+  }
+
+  /**
+   * @param {Goal} goal
+   * @returns {Promise<Preview>}
+   */
+  async #preview(goal) {
+    const plan = new Move();
+    await plan.run({ ...goal, dryRun: true }, () => {});
+    return { content: describePlan(plan, goal), isPossible: plan.in('PLANNED').length > 0, send: (body) => this.#start(goal, plan, body) };
+  }
+
+  /**
+   * Returns with the node's first message, so that the dialog shows a refusal, and the notice everything later.
+   *
+   * @type {(goal: Goal, plan: Move, body: object) => Promise<void>}
+   */
+  #start = (goal, plan, body) => {
+    const move = new Move();
+    const pools = plan.in('PLANNED').map(({ pool, from, to, epoch, lastAction }) => ({ pool, from, to, epoch, lastAction }));
+    plan.in('LEFT').forEach((each) => move.pools.set(each.pool, each));
+    /** @param {string} failure */
+    const end = (failure) => {
+      if (this.#run?.move === move) {
+        this.#run.end = { time: this.#context.now, failure };
+        announce(result(goal, move, failure));
+        this.#context.redraw();
+      }
     };
-    this.#run = run;
-    this.#context.redraw();
-    await Promise.all(Array.from({ length: AT_ONCE }, () => this.#work(run)));
-    run.hasEnded = true;
-    announce(sentence(run));
-    this.#context.redraw();
+    return new Promise((resolve, reject) => {
+      const changed = () => {
+        this.#run = { goal, move };
+        this.#context.redraw();
+        resolve();
+      };
+      move.run({ ...goal, ...body, confirmed: { pools } }, changed).then(
+        () => end(''),
+        (failure) => {
+          reject(failure);
+          end(messageOf(failure).split(';')[0]);
+        },
+      );
+    });
   };
 
-  /** @param {Run} run */
-  async #work(run) {
-    for (let first = run.waiting.shift(); first !== undefined && !run.isStopped; first = run.waiting.shift()) {
-      const { pool } = first;
-      let text;
-      try {
-        text = await finish(run, first, () => this.#context.redraw());
-      } catch (failure) {
-        text = operationFailed(failure, this.#context);
-        // The other pools would fail in the same way.
-        run.isStopped ||= isTemporary(failure) || (failure instanceof ApiError && failure.status === 401);
-      }
-      run.waitingForJobs.delete(pool);
-      if (text) {
-        run.left.push({ pool, text });
-      } else {
-        run.done += 1;
-      }
-      this.#context.redraw();
-    }
+  /** Stops a running drain, and removes its notice. */
+  forget() {
+    this.#run?.move.stop();
+    this.#run = null;
+    this.#context.redraw();
   }
 
   /** The progress or the result. */
   render() {
-    const run = this.#run;
-    if (run === null) {
+    if (this.#run === null) {
       return null;
     }
-    const tone = !run.hasEnded ? 'plain' : run.done === run.total && !run.truncated ? 'good' : 'doubtful';
-    const onclick = () => {
-      run.isStopped = true;
-      this.#run = run.hasEnded ? null : run;
-      this.#context.redraw();
-    };
+    const { goal, move, end } = this.#run;
+    const [done, left, planned] = [move.in('DONE'), move.in('LEFT'), move.in('PLANNED')];
+    if (!end) {
+      const all = done.length + left.length + planned.length;
+      return notice(
+        { id: 'drain', tone: 'plain', button: 'Stop', onclick: () => move.stop() },
+        h('p', {}, `${goal.drain ? `Draining ${goal.drain}` : `Ending the drain of ${goal.undoDrain}`}: ${count(move)}. Keep this tab open.`),
+        h('progress', { max: all, value: all - planned.length, 'aria-label': 'Progress' }),
+        poolList([...planned.filter((each) => each.job), ...left], (each) => (each.state === 'MOVE_STATE_LEFT' ? each.note : `waits for its job ${each.job}`)),
+      );
+    }
+    const noted = [...left, ...done.filter((each) => each.note)];
     return notice(
-      { tone, onclick, button: run.hasEnded ? 'Dismiss' : 'Stop' },
-      h('p', {}, sentence(run)),
-      !run.hasEnded && h('progress', { max: run.total, value: run.done + run.left.length, 'aria-label': 'Progress' }),
-      run.left.length > 0 && stepList(run.left),
+      { id: 'drain', tone: end.failure || left.length + move.warnings.length > 0 ? 'doubtful' : 'plain', onclick: () => this.forget() },
+      h('p', {}, h('time', {}, clock(end.time, this.#context.now)), ' ', result(goal, move, end.failure)),
+      sentences(move.warnings),
+      poolList(noted, (each) => each.note),
     );
   }
 }
 
-/**
- * Performs the steps of one pool. Returns why it is not finished; empty if it is.
- *
- * @param {Run} run
- * @param {DrainStep} first its step in the plan for all pools
- * @param {() => void} redraw
- */
-async function finish(run, first, redraw) {
-  const { pool } = first;
-  const path = `pools/${encodeName(pool)}`;
-  const request = {
-    label: run.label,
-    undo: run.undo,
-    pool,
-    drained_labels: run.drainedLabels,
-    interrupt_jobs: run.interruptsJobs,
-    planned_successor: first.successor,
-    holds_jobs: true,
+/** @param {Move} move */
+const count = (move) => `${number(move.in('DONE').length)} of ${counted(move.in('DONE', 'LEFT', 'PLANNED').length, 'pool')}`;
+
+/** @type {(goal: Goal, move: Move, failure: string) => string} */
+function result({ drain, undoDrain }, move, failure) {
+  const done = `You ${drain ? `drained ${drain}` : `ended the drain of ${undoDrain}`} in ${count(move)}.`;
+  return failure ? `${done} It was not finished: ${failure}. Handovers that had begun were not cancelled. Repeat it for the rest.` : done;
+}
+
+/** @type {(pools: PoolMove[], text: (pool: PoolMove) => string) => HTMLElement | false} */
+const poolList = (pools, text) =>
+  pools.length > 0 &&
+  h(
+    'ul',
+    // It scrolls, which the keyboard can do only if it has the focus.
+    { class: 'steps', tabindex: 0 },
+    pools.slice(0, LISTED_POOLS).map((each) => h('li', {}, h('a', { href: toPool(each.pool) }, each.pool), `: ${text(each)}`)),
+    pools.length > LISTED_POOLS && h('li', {}, `and ${number(pools.length - LISTED_POOLS)} more`),
+  );
+
+/** @type {(plan: Move, goal: Goal) => (HTMLElement | HTMLElement[] | false)[]} */
+function describePlan(plan, { drain }) {
+  const [planned, others] = [plan.in('PLANNED'), plan.in('LEFT', 'UNCHANGED')];
+  /** @param {PoolMove} each */
+  const steps = ({ job, to, instanceIds, note, losesLastStandby }) => {
+    const actions = [job && `wait for the job ${job}`, to && `switch over to ${to}`, instanceIds.length > 0 && `${drain ? 'cordon' : 'uncordon'} ${listed(instanceIds)}`];
+    return [actions.filter(Boolean).join(', then '), note, losesLastStandby && 'no standby remains'].filter(Boolean).join('; ');
   };
-  let began = performance.now();
-  let hasSwitched = false;
-  let hasStarted = false;
-  let refusal = '';
-  let rounds = 0;
-  while (!run.isStopped) {
-    const [step] = (await preview(request)).steps;
-    const kind = step ? kindOf(step) : '';
-    if (kind === '' || kind === 'SKIP') {
-      return step ? stepText(step) : '';
-    }
-    if (run.isStopped) {
-      break;
-    }
-    if (step.job) {
-      if (performance.now() - run.began > JOB_PATIENCE_MS) {
-        return `its job ${step.job} is still running. Drain again later, or interrupt running jobs`;
-      }
-      if (!run.waitingForJobs.has(pool)) {
-        run.waitingForJobs.add(pool);
-        redraw();
-      }
-      if (step.holdJobs) {
-        // If this fails, the next step asks for it again.
-        await post(`${path}:holdJobs`, run.body).catch(() => {});
-      }
-      await delay(RETRY_MS);
-      began = performance.now();
-    } else if (kind === 'SWITCH_OVER' && (step.epoch !== first.epoch || step.successor !== first.successor)) {
-      return 'its primary or successor has changed since the preview';
-    } else if (kind === 'SWITCH_OVER' && !hasSwitched) {
-      try {
-        await post(`${path}:switchOver`, { ...run.body, to: step.successor, epoch: step.epoch });
-        hasSwitched = true;
-      } catch (failure) {
-        // The next step decides whether to send it again: a job may have started in the meantime.
-        if (isTemporary(failure) && performance.now() - began < PATIENCE_MS) {
-          await delay(RETRY_MS);
-        } else {
-          hasSwitched = true;
-          refusal = refusalByState(failure);
-        }
-      }
-    } else if (kind === 'WAIT' && performance.now() - began < 2 * Number(step.withinMs)) {
-      await delay(POLL_MS);
-    } else if (kind === 'SWITCH_OVER' || kind === 'WAIT') {
-      return refusal || 'the primary did not hand over';
-    } else if (hasSwitched && !hasStarted) {
-      const failure = await awaitStart(path, first.successor, () => run.isStopped);
-      if (failure) {
-        return failure;
-      }
-      hasStarted = true;
-    } else if (rounds++ === MAX_ROUNDS) {
-      return 'it keeps changing';
-    } else if (kind === 'UNCORDON') {
-      await operate(run.body, path, step, 'uncordon');
-    } else if (!(await cordon(run, path, step))) {
-      return 'no other instance can be primary';
-    }
-  }
-  return 'stopped before it was finished';
-}
-
-/**
- * Returns the text of a rejection by the state of the pool. An unconfirmed attempt may have changed that state, so the
- * next step decides whether it matters.
- *
- * @param {unknown} failure
- */
-function refusalByState(failure) {
-  if (!isRefusedByState(failure)) {
-    throw failure;
-  }
-  return messageOf(failure);
-}
-
-/**
- * Cordons, and takes that back if the other candidates have gone since the step was planned. Of two drains at the same
- * time, at least one sees the cordons of the other here. Returns whether the cordons stay.
- *
- * @param {Run} run
- * @param {string} path of the pool
- * @param {DrainStep} step
- */
-async function cordon(run, path, step) {
-  // If another instance has become primary, the next step decides again.
-  await operate({ ...run.body, epoch: step.epoch }, path, step, 'cordon').catch((failure) => {
-    if (failure.reason !== 'WRONG_EPOCH') {
-      throw failure;
-    }
-  });
-  /** @type {{instances: Instance[]}} */
-  const { instances } = await patiently(() => get(`${path}/instances`, { page_size: MAX_INSTANCES }));
-  const able = instances.filter((each) => each.live && each.electable && !each.left && !each.eviction);
-  const tookTheLast = able.every((each) => each.cordon) && able.some((each) => step.instanceIds.includes(each.instanceId));
-  if (tookTheLast) {
-    await operate(run.body, path, step, 'uncordon');
-  }
-  return !tookTheLast;
-}
-
-/**
- * @param {object} body
- * @param {string} path of the pool
- * @param {DrainStep} step
- * @param {'cordon' | 'uncordon'} verb
- */
-async function operate(body, path, step, verb) {
-  for (const id of step.instanceIds) {
-    await patiently(() => post(`${path}/instances/${encodeName(id)}:${verb}`, body));
-  }
-}
-
-/** @param {Run} run */
-function sentence(run) {
-  const count = `${number(run.done)} of ${counted(run.total, 'pool')}`;
-  if (!run.hasEnded) {
-    const jobs = run.waitingForJobs.size > 0 ? ` Waiting for the jobs of ${[...run.waitingForJobs].join(', ')}.` : '';
-    return `${run.undo ? 'Ending the drain of' : 'Draining'} ${run.label}: ${count}.${jobs} Keep this tab open.`;
-  }
-  if (run.done === run.total && !run.truncated) {
-    return `${run.label} is ${run.undo ? 'in service again' : 'drained'}: ${count}.`;
-  }
-  const hasUntried = run.truncated || run.done + run.left.length < run.total;
-  return `${run.label} is only partly ${run.undo ? 'in service' : 'drained'}: ${count}.${hasUntried ? ' Repeat this for the rest.' : ''}`;
-}
-
-/** @type {(plan: DrainPreview, undo: boolean) => (HTMLElement | false)[]} */
-function describe(plan, undo) {
-  const skipped = plan.steps.filter((step) => kindOf(step) === 'SKIP');
-  const changed = plan.steps.filter((step) => kindOf(step) !== 'SKIP');
-  const moves = changed.filter((step) => step.successor).length;
-  const alone = changed.filter((step) => step.losesLastStandby).length;
-  const listed = (/** @type {DrainStep[]} */ steps) => stepList(steps.map((step) => ({ pool: step.pool, text: stepText(step) })));
-  const what = undo
-    ? `The cordons of this drain would be lifted in ${counted(changed.length, 'pool')}. No primary moves back without failback.`
-    : `Its instances would be cordoned in ${counted(changed.length, 'pool')}, after ${counted(moves, 'switchover')}.`;
+  const what = drain
+    ? `Its instances would be cordoned in ${counted(planned.length, 'pool')}, after ${counted(planned.filter((each) => each.to).length, 'switchover')}.`
+    : `The cordons of this drain would be lifted in ${counted(planned.length, 'pool')}. No primary moves back without failback.`;
   return [
     h('p', {}, what),
-    alone > 0 && h('p', {}, icon('doubtful'), ` ${counted(alone, 'pool')} would be left without a standby, and could not fail over.`),
-    changed.length > 0 && listed(changed),
-    skipped.length > 0 && h('p', {}, `${counted(skipped.length, 'pool')} would stay unchanged:`),
-    skipped.length > 0 && listed(skipped),
-    plan.truncated && h('p', {}, 'There are more pools. Repeat this afterwards, or use coordctl.'),
+    sentences(plan.warnings),
+    poolList(planned, steps),
+    others.length > 0 && h('p', {}, `${counted(others.length, 'pool')} would stay unchanged:`),
+    poolList(others, (each) => each.note),
   ];
 }

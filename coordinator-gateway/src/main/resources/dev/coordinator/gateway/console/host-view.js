@@ -1,5 +1,6 @@
 /** Page of one host: the instances of all pools that have its label. */
 
+/** @import {HostDrain} from './host-drain.js' */
 /** @import {Context, Page, Search} from './types.js' */
 
 import { get } from './api.js';
@@ -7,7 +8,7 @@ import { h, table } from './dom.js';
 import { countdown } from './durations.js';
 import { Feed } from './feed.js';
 import { reason } from './instance-text.js';
-import { badge, counted, empty, pager } from './parts.js';
+import { badge, counted, empty, pageTokens, pager } from './parts.js';
 import { instanceStatus } from './pool-cards.js';
 import { countOf } from './pool-table.js';
 import { toPage, toPool } from './route.js';
@@ -20,22 +21,28 @@ const PAGE = 100;
 export class HostView {
   title;
   source;
+  #context;
+  #drain;
   #label;
+  #page;
   /** @type {Feed<Search>} */
   #feed;
-  /** @type {string[]} Tokens of the pages after the first, up to the one that is shown. */
-  #tokens = [];
 
   /**
    * @param {Context} context
-   * @param {string} label such as `host=app-04`
+   * @param {URLSearchParams} parameters with a label such as `host=app-04`
+   * @param {HostDrain} drain
    */
-  constructor(context, label) {
+  constructor(context, parameters, drain) {
+    const label = parameters.get('label') || 'host';
     const request = { label, order: 'POOL_ORDER_NAME', page_size: PAGE };
     this.title = label.replace(/^host=(?=.)/, '');
+    this.#context = context;
+    this.#drain = drain;
     this.#label = label;
+    this.#page = parameters.get('page') ?? '';
     this.#feed = new Feed(
-      (consistency, signal) => get('pools:search', { ...request, page_token: this.#tokens.at(-1), consistency }, { signal, patience: PATIENCE_MS }),
+      (consistency, signal) => get('pools:search', { ...request, page_token: pageTokens(this.#page).at(-1), consistency }, { signal, patience: PATIENCE_MS }),
       PAUSE_MS,
       context,
     );
@@ -66,9 +73,20 @@ export class HostView {
           h('a', { href: toPage('pools', { label: this.#label }) }, 'Its pools'),
           this.title !== this.#label && h('a', { href: toPage('events', { host: this.title }) }, 'Its events'),
         ),
+        this.#context.rights.note() || h('div', { class: 'buttons' }, found && this.#label.includes('=') && this.#buttons(found)),
       ),
       found && h('div', { id: 'results', class: 'card flush' }, this.#results(found)),
     );
+  }
+
+  /** @param {Search} found */
+  #buttons(found) {
+    const instances = found.pools.flatMap((each) => each.instances ?? []);
+    const isComplete = this.#page === '' && found.nextPageToken === '';
+    return this.#drain.buttons(this.#label, {
+      mayDrain: !isComplete || instances.some((each) => !each.cordon),
+      mayEnd: !isComplete || instances.some((each) => each.cordon),
+    });
   }
 
   /** @param {Search} found */
@@ -82,20 +100,21 @@ export class HostView {
         pool.primary?.instanceId ?? 'none',
       ]),
     );
-    /** @param {string[]} tokens */
-    const turn = (tokens) => {
-      this.#tokens = tokens;
+    /** @param {string} page */
+    const turn = (page) => {
+      this.#page = page;
+      history.replaceState(null, '', toPage('host', { label: this.#label, page }));
       this.#feed.restart();
     };
     const pools = countOf(found, '');
     const isCut = found.pools.some((each) => each.instances?.length === 10);
     return [
-      rows.length > 0 ? table('Instances', ['Instance', 'Pool', 'Status', 'Checked in', 'Primary of the pool'], rows) : empty('No instance has this label.'),
+      rows.length > 0 ? table('Instances', ['Instance', 'Pool', 'Status', 'Checked in', 'Primary of the pool'], rows) : empty(`No instance has this label${this.#context.rights.scope}.`),
       h(
         'div',
         { class: 'pages' },
         h('p', {}, `Instances in ${counted(pools, 'pool')}${isCut ? '; at most 10 of each are shown' : ''}`),
-        (pools > PAGE || this.#tokens.length > 0) && pager(this.#tokens, this.#feed.isOutdated ? '' : found.nextPageToken, turn),
+        (pools > PAGE || this.#page) && pager(this.#page, this.#feed.isOutdated ? '' : found.nextPageToken, turn),
       ),
     ];
   }

@@ -6,7 +6,7 @@
 import { get } from './api.js';
 import { h } from './dom.js';
 import { Feed } from './feed.js';
-import { actionButton, badge, byName, capitalized, choice, command, commandLine, counted, dropDown, empty, isUsersLabel, meter, number, searchField } from './parts.js';
+import { badge, byName, capitalized, choice, command, commandLine, counted, dropDown, empty, isUsersLabel, meter, number, searchField } from './parts.js';
 import { toPage } from './route.js';
 
 const PAUSE_MS = 2_000;
@@ -79,6 +79,7 @@ export class HostsView {
         'header',
         { class: 'page-head' },
         h('h1', { tabindex: '-1' }, 'Hosts'),
+        this.#context.rights.note(),
         h('div', { class: 'fields', role: 'search' }, searchField('search', `Search ${by}`, q, (value) => this.#filter({ q: value }))),
       ),
       h(
@@ -87,7 +88,6 @@ export class HostsView {
         choice('Label', keys.map((key) => [key, `By ${key}`]), by, select),
         others.length > 0 && dropDown('other-label', 'Another label', [['', 'Another label…'], ...others], '', select),
       ),
-      this.#drain.render(),
       found && h('div', { id: 'results', class: 'card flush' }, this.#results(found, found.by)),
     );
   }
@@ -97,13 +97,13 @@ export class HostsView {
     if (found.hosts.length === 0) {
       return this.#filters.q
         ? empty('Nothing matches.')
-        : empty('No instance has the label ', h('code', {}, by), '. Set it in the client, or with ', h('code', {}, `coordctl run --label ${by}=NAME`), '.');
+        : empty('No instance has the label ', h('code', {}, by), this.#context.rights.scope, '. Set it in the client, or with ', h('code', {}, `coordctl run --label ${by}=NAME`), '.');
     }
     const shown = [...found.hosts].sort((one, other) => byName(one.name, other.name)).slice(0, SHOWN);
     const most = Math.max(1, ...shown.map((host) => host.primaries));
     const headings = [capitalized(by), 'Status', 'Primaries', 'Live instances', h('span', { class: 'unseen' }, 'Actions')];
     const notes = [
-      `Primaries in total: ${number(shown.reduce((sum, host) => sum + host.primaries, 0))}`,
+      `Primaries in total: ${number(shown.reduce((sum, host) => sum + host.primaries, 0))}${this.#context.rights.scope}`,
       shown.length < found.hosts.length && `the first ${SHOWN} are shown; search for the others`,
       found.unlabeledInstances > 0 && `${counted(found.unlabeledInstances, 'instance')} without this label`,
     ];
@@ -121,7 +121,6 @@ export class HostsView {
 
   /** @type {(host: Host, label: string, most: number) => HTMLElement} */
   #row = (host, label, most) => {
-    const offers = this.#context.offersActions && !this.#drain.isRunning;
     return h(
       'tr',
       { 'data-key': host.name },
@@ -129,12 +128,7 @@ export class HostsView {
       h('td', {}, badge(...state(host))),
       h('td', { class: 'share', 'data-label': 'Primaries' }, h('div', {}, h('b', {}, number(host.primaries)), meter(host.primaries / most, 'plain'))),
       h('td', { 'data-label': 'Live' }, `${number(host.live)} of ${number(host.instances)}`),
-      h(
-        'td',
-        { class: 'buttons' },
-        offers && host.drained > 0 && actionButton(`undrain ${label}`, 'End drain…', () => this.#drain.ask(label, true), host.name),
-        offers && host.cordoned < host.instances && actionButton(`drain ${label}`, 'Drain…', () => this.#drain.ask(label, false), host.name),
-      ),
+      h('td', { class: 'buttons' }, this.#drain.buttons(label, { mayDrain: host.cordoned < host.instances, mayEnd: host.drained > 0 })),
     );
   };
 }

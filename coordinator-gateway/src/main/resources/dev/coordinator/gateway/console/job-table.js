@@ -1,15 +1,14 @@
 /** Table of jobs with their runs and actions, for the page of all jobs and for that of a pool. */
 
-/** @import {Context, Job, JobRun, Tone} from './types.js' */
+/** @import {Preview} from './request-form.js' */
+/** @import {Context, Job, JobRun, Pool, Tone} from './types.js' */
 
-import { announce } from './announce.js';
 import { encodeName, get, post } from './api.js';
-import { open } from './dialog.js';
-import { fill, h } from './dom.js';
+import { h } from './dom.js';
 import { rough } from './durations.js';
 import { words } from './format.js';
-import { actionButton, badge, clock, command, commandLine, counted, errorOutput, icon, missingErrorOutput, notice, number, toneOf } from './parts.js';
-import { RequestForm, messageOf, operationFailed } from './request-form.js';
+import { actionButton, badge, clock, commandLine, counted, errorOutput, icon, missingErrorOutput, number, toneOf } from './parts.js';
+import { RequestForm, sentences } from './request-form.js';
 import { toPool } from './route.js';
 
 /** @type {Record<string, Tone>} */
@@ -22,30 +21,28 @@ const VERBS = {
   run: {
     words: 'Run now',
     effect: ['The primary would start one run now.', 'The schedule stays as it is.'],
-    done: 'A run was requested',
+    done: 'requested a run of',
   },
   stop: {
     words: 'Stop run',
-    effect: ['The primary would stop the run in progress, or else the oldest one that works in the background.', 'It counts as failed, and is not repeated.'],
-    done: 'The run was asked to stop',
+    effect: ['It counts as failed, and is not repeated.'],
+    done: 'requested the stop of a run of',
   },
   pause: {
     words: 'Pause',
     effect: ['No scheduled run would start until the job is resumed.', 'None counts as missed. A run in progress continues.'],
-    done: 'The job was paused',
+    done: 'paused',
   },
   resume: {
     words: 'Resume',
     effect: ['The job would run again at its next due time.', 'The due times within the pause are not made up. A run that was due before the pause, or whose fixed delay has passed, starts at once.'],
-    done: 'The job was resumed',
+    done: 'resumed',
   },
 };
 
 export class JobTable {
   #context;
   #changed;
-  /** The result of the last action. */
-  #done = '';
 
   /**
    * @param {Context} context
@@ -72,20 +69,12 @@ export class JobTable {
     );
   }
 
-  /** The result of the last action, until it is dismissed. */
-  renderNotice() {
-    const onclick = () => {
-      this.#done = '';
-      this.#context.redraw();
-    };
-    return this.#done && notice({ id: 'job-notice', tone: 'plain', onclick }, h('p', {}, this.#done));
-  }
-
   /** @type {(job: Job, now: number, withPool: boolean) => HTMLElement} */
   #row = (job, now, withPool) => {
     const key = `${job.pool} ${job.name}`;
     const notes = [
       job.pause && `paused by ${job.pause.actor}${job.pause.comment && `: ${job.pause.comment}`}`,
+      recovery(job, now),
       job.background && `${counted(job.background.count, 'run')} in the background`,
       job.missed !== '0' && `${number(job.missed)} missed`,
       job.interrupted !== '0' && `${number(job.interrupted)} interrupted`,
@@ -102,7 +91,7 @@ export class JobTable {
       ),
       h('td', {}, h('span', { class: 'chips' }, status(job)), notes.length > 0 && h('small', { class: 'reason' }, notes.join('; '))),
       h('td', { 'data-label': 'Schedule' }, job.schedule ? h('code', {}, job.schedule) : 'unknown', ' ', h('small', {}, job.timeZone), limit(job)),
-      h('td', { 'data-label': 'Next run' }, job.nextRun ? clock(job.nextRun, now) : '–'),
+      h('td', { 'data-label': 'Next run' }, job.withoutPrimary ? badge('bad', 'no primary') : job.nextRun ? clock(job.nextRun, now) : '–'),
       h('td', { class: 'wide' }, runs(job, now)),
       h('td', { class: 'buttons' }, this.#verbs(job).map((verb) => actionButton(`${verb} job ${key}`, `${VERBS[verb].words}…`, () => this.#ask(verb, job), key))),
     );
@@ -125,60 +114,63 @@ export class JobTable {
     const stop = job.stoppable && (isRunning || job.background) ? ['stop'] : [];
     /** @type {(keyof typeof VERBS)[]} */
     const run = isRunning && job.stoppable ? [] : ['run'];
-    return this.#context.offersActions ? [...run, ...stop, job.pause ? 'resume' : 'pause'] : [];
+    return this.#context.rights.mayOperate(job.pool) ? [...run, ...stop, job.pause ? 'resume' : 'pause'] : [];
   };
 
   /**
    * @param {keyof typeof VERBS} verb
    * @param {Job} job
    */
-  async #ask(verb, job) {
-    const { pool, name } = job;
-    const { words: confirm, done } = VERBS[verb];
-    const form = new RequestForm();
+  #ask(verb, job) {
+    const confirm = VERBS[verb].words;
+    new RequestForm(this.#context, {
+      title: `${confirm}: ${titleOf(job)} of ${job.pool}`,
+      confirm,
+      command: (comment) => commandLine(`jobs ${verb}`, [job.pool, job.name], { comment }),
+      preview: () => this.#preview(verb, `pools/${encodeName(job.pool)}`, job.name),
+    });
+  }
+
+  /**
+   * @param {keyof typeof VERBS} verb
+   * @param {string} poolPath
+   * @param {string} name of the job
+   * @returns {Promise<Preview>}
+   */
+  async #preview(verb, poolPath, name) {
+    const path = `${poolPath}/jobs/${encodeName(name)}`;
+    // The pool comes first, so that an action between the two reads leads to a refusal.
+    /** @type {{pool: Pool}} */
+    const { pool } = await get(poolPath);
+    /** @type {{job: Job}} */
+    const { job } = await get(path);
     // A dialog that has stayed open must not stop the next run.
     const due = verb !== 'stop' ? undefined : job.result === 'JOB_RESULT_RUNNING' ? job.lastRun : job.background?.firstDue;
-    const dialog = open({
-      title: `${confirm}: ${titleOf(job)} of ${pool}`,
-      confirm,
-      content: [form.effect, form.fields()],
-      confirmed: async () => {
-        try {
-          await post(`pools/${encodeName(pool)}/jobs/${encodeName(name)}:${verb}`, { due, comment: form.comment, requestedBy: form.requestedBy() });
-          this.#done = `${done}: ${titleOf(job)} of ${pool}.`;
-          announce(this.#done);
-          this.#changed();
-          return true;
-        } catch (failure) {
-          dialog.fail(operationFailed(failure, this.#context));
-          return false;
-        }
-      },
-    });
-    const showCommand = () => fill(form.equivalent, command(commandLine(`jobs ${verb}`, [pool, name], { comment: form.comment })));
-    form.reason.oninput = showCommand;
-    showCommand();
-    form.reason.focus();
-    dialog.enable(false);
-    const obstacle = verb === 'run' ? await obstacleToRun(pool) : '';
-    fill(form.effect, (obstacle ? [obstacle] : VERBS[verb].effect).map((sentence) => h('p', {}, sentence)));
-    form.effect.classList.toggle('bad', obstacle !== '');
-    dialog.enable(obstacle === '');
+    const obstacle = obstacleTo(verb, job);
+    const run = due ? [`The primary would stop the run that was due at ${clock(due, this.#context.now)}.`] : [];
+    /** @type {Preview['send']} */
+    const send = async (body) => {
+      await post(`${path}:${verb}`, { ...body, due, epoch: pool.primary?.epoch ?? '0', lastAction: pool.lastAction });
+      this.#context.notice.report(`You ${VERBS[verb].done} the job ${titleOf(job)} of ${job.pool}.`);
+      this.#changed();
+    };
+    return { content: sentences(obstacle ? [obstacle] : [...run, ...VERBS[verb].effect]), isPossible: !obstacle, send };
   }
 }
 
 /**
- * Returns why no run would start in this pool; empty if one would.
+ * Returns why the action would do nothing.
  *
- * @param {string} name
+ * @type {(verb: keyof typeof VERBS, job: Job) => string | false | undefined}
  */
-async function obstacleToRun(name) {
-  try {
-    const { pool } = await get(`pools/${encodeName(name)}`);
-    return pool.primary ? '' : `No run would start, because ${name} has no primary.`;
-  } catch (failure) {
-    return `There is no preview: ${messageOf(failure)}`;
-  }
+function obstacleTo(verb, job) {
+  const isRunning = job.result === 'JOB_RESULT_RUNNING';
+  return {
+    run: job.withoutPrimary ? `No run would start, because ${job.pool} has no primary.` : isRunning && 'A run is in progress.',
+    stop: !isRunning && !job.background && 'No run is in progress.',
+    pause: job.pause && `The job is already paused by ${job.pause.actor}.`,
+    resume: !job.pause && 'The job is not paused.',
+  }[verb];
 }
 
 /** @param {Job} job */
@@ -196,6 +188,17 @@ function byUrgency(jobs) {
   /** @param {Job} job */
   const urgency = ({ findings }) => Math.min(Number.MAX_SAFE_INTEGER, ...findings.map((each) => (each.severity === 'SEVERITY_PROBLEM' ? 0 : each.rank)));
   return [...jobs].sort((one, other) => urgency(one) - urgency(other));
+}
+
+/**
+ * Names the first success after the latest failure.
+ *
+ * @type {(job: Job, now: number) => string}
+ */
+function recovery({ runs }, now) {
+  const failure = runs.findIndex((run) => run.result === 'JOB_RESULT_FAILED');
+  const success = runs.slice(0, Math.max(0, failure)).findLast((run) => run.result === 'JOB_RESULT_OK');
+  return success ? `recovered with the run of ${clock(success.started ?? success.due, now)}` : '';
 }
 
 /** @param {Job} job */
@@ -222,12 +225,12 @@ function runs(job, now) {
   }
   const failed = job.runs.find((run) => run.result === 'JOB_RESULT_FAILED');
   const first = job.runs.filter((run, index) => index === 0 || run === failed);
-  const list = (/** @type {JobRun[]} */ some) => h('ul', { class: 'runs' }, some.map((run) => runLine(job, run, now)));
+  const list = (/** @type {JobRun[]} */ some) => h('ul', { class: 'runs' }, some.map((run) => runLine(run, now)));
   return [
     strip(job, now),
     list(first),
     (failed || job.findings.length > 0) && labelledErrorOutput(job.lastIncident, failed, now),
-    failed && !stopReason(job, failed) && !job.lastIncident?.errorOutput && missingErrorOutput(failed.instanceId),
+    failed && !STOP_REASONS[failed.incidentKind] && !job.lastIncident?.errorOutput && missingErrorOutput(failed.instanceId),
     job.runs.length > first.length && h('details', {}, h('summary', {}, `The last ${job.runs.length} runs`), list(job.runs)),
   ];
 }
@@ -250,28 +253,19 @@ function labelledErrorOutput(incident, failed, now) {
 function strip(job, now) {
   const oldestFirst = [...job.runs].reverse();
   const label = `The last runs, oldest first: ${oldestFirst.map((run) => words(run.result, 'JOB_RESULT_')).join(', ')}`;
-  const marks = oldestFirst.map((run) => h('i', { class: toneOfRun(run), title: runText(job, run, now) }));
+  const marks = oldestFirst.map((run) => h('i', { class: toneOfRun(run), title: runText(run, now) }));
   return h('span', { class: 'run-strip', role: 'img', 'aria-label': label }, marks);
 }
 
 /** @type {(run: JobRun) => Tone} */
 const toneOfRun = (run) => RESULT_TONES[words(run.result, 'JOB_RESULT_')] ?? 'plain';
 
-/** @type {(job: Job, run: JobRun, now: number) => HTMLElement} */
-const runLine = (job, run, now) => h('li', { class: toneOfRun(run) }, icon(toneOfRun(run)), runText(job, run, now));
+/** @type {(run: JobRun, now: number) => HTMLElement} */
+const runLine = (run, now) => h('li', { class: toneOfRun(run) }, icon(toneOfRun(run)), runText(run, now));
 
-/**
- * The record of a run only says that it has failed. The job's last incident tells whether it was stopped, and why.
- *
- * @type {(job: Job, run: JobRun) => string | undefined}
- */
-function stopReason({ lastIncident }, run) {
-  return lastIncident?.due === run.due && !lastIncident.background && run.result === 'JOB_RESULT_FAILED' ? STOP_REASONS[lastIncident.kind] : undefined;
-}
-
-/** @type {(job: Job, run: JobRun, now: number) => string} */
-function runText(job, run, now) {
-  const result = stopReason(job, run) ?? words(run.result, 'JOB_RESULT_');
+/** @type {(run: JobRun, now: number) => string} */
+function runText(run, now) {
+  const result = STOP_REASONS[run.incidentKind] ?? words(run.result, 'JOB_RESULT_');
   const facts = [
     `${clock(run.started ?? run.due, now)} ${result}${run.instanceId && ` on ${run.instanceId}`}`,
     run.durationMs !== undefined && rough(Number(run.durationMs)),

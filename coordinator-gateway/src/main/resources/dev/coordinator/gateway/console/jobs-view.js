@@ -6,7 +6,7 @@ import { get } from './api.js';
 import { h, printable } from './dom.js';
 import { Feed } from './feed.js';
 import { JobTable } from './job-table.js';
-import { choice, empty, pager, searchField, zoneNote } from './parts.js';
+import { choice, empty, pageTokens, pager, searchField, zoneNote } from './parts.js';
 import { toPage } from './route.js';
 
 const PAUSE_MS = 2_000;
@@ -26,8 +26,6 @@ export class JobsView {
   #feed;
   #table;
   #filters;
-  /** @type {string[]} Tokens of the pages after the first, up to the one that is shown. */
-  #tokens = [];
 
   /**
    * @param {Context} context
@@ -35,7 +33,7 @@ export class JobsView {
    */
   constructor(context, parameters) {
     this.#context = context;
-    this.#filters = { q: parameters.get('q') ?? '', state: parameters.get('state') === 'attention' ? 'attention' : '' };
+    this.#filters = { q: parameters.get('q') ?? '', state: parameters.get('state') === 'attention' ? 'attention' : '', page: parameters.get('page') ?? '' };
     this.#feed = new Feed((consistency, signal) => this.#read(consistency, signal), PAUSE_MS, context);
     this.#table = new JobTable(context, () => this.#feed.poke());
     this.source = this.#feed.source;
@@ -56,11 +54,12 @@ export class JobsView {
    */
   async #read(consistency, signal) {
     const { q, state } = this.#filters;
-    const request = { query: printable(q).trim().slice(0, MAX_QUERY), with_findings: state !== '', page_size: PAGE, page_token: this.#tokens.at(-1), consistency };
+    const token = pageTokens(this.#filters.page).at(-1);
+    const request = { query: printable(q).trim().slice(0, MAX_QUERY), with_findings: state !== '', page_size: PAGE, page_token: token, consistency };
     const options = { signal, patience: PATIENCE_MS };
     /** @type {{jobs: Job[], nextPageToken: string}} */
     const page = await get('jobs', request, options);
-    if (state !== '' || this.#tokens.length > 0 || page.nextPageToken === '') {
+    if (state !== '' || token || page.nextPageToken === '') {
       return page;
     }
     // The first page also has the jobs of later pages that need attention.
@@ -72,24 +71,19 @@ export class JobsView {
 
   /** @param {Record<string, string>} change */
   #filter(change) {
-    Object.assign(this.#filters, change);
+    Object.assign(this.#filters, { page: '' }, change);
     history.replaceState(null, '', toPage('jobs', this.#filters));
-    this.#turn([]);
-  }
-
-  /** @param {string[]} tokens */
-  #turn(tokens) {
-    this.#tokens = tokens;
     this.#feed.restart();
     this.#context.redraw();
   }
 
   render() {
     const found = this.#feed.data;
-    const { q, state } = this.#filters;
-    const now = Number(this.#context.cluster.data?.status.wallTimeMs ?? Date.now());
+    const { q, state, page } = this.#filters;
+    const { now, rights } = this.#context;
     const next = this.#feed.isOutdated ? '' : (found?.nextPageToken ?? '');
-    const none = q || state ? ['No job matches.'] : ['There are no jobs yet. Start some with ', h('code', {}, 'coordctl cron FILE'), '.'];
+    const isPart = q || state || page || found?.nextPageToken;
+    const none = isPart ? ['No job on this page matches.'] : [`There are no jobs${rights.scope}. Start some with `, h('code', {}, 'coordctl cron FILE'), '.'];
     return h(
       'article',
       { class: 'all-jobs' },
@@ -97,16 +91,16 @@ export class JobsView {
         'header',
         { class: 'page-head' },
         h('h1', { tabindex: '-1' }, 'Jobs'),
+        rights.note(),
         h('div', { class: 'fields', role: 'search' }, searchField('search', 'Job or pool', q, (value) => this.#filter({ q: value }))),
       ),
-      this.#table.renderNotice(),
       choice('State', STATES, state, (value) => this.#filter({ state: value })),
       found &&
         h(
           'div',
           { id: 'results', class: 'card flush' },
           found.jobs.length > 0 ? this.#table.render(found.jobs, now, true) : empty(...none),
-          h('div', { class: 'pages' }, h('p', {}, zoneNote()), (next || this.#tokens.length > 0) && pager(this.#tokens, next, (tokens) => this.#turn(tokens))),
+          h('div', { class: 'pages' }, h('p', {}, zoneNote()), (next || page) && pager(page, next, (to) => this.#filter({ page: to }))),
         ),
     );
   }

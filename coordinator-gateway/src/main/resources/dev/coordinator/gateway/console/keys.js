@@ -32,7 +32,7 @@ export function listen(does) {
   });
 }
 
-/** Shows the shortcuts. @param {string} about describes what the page can do */
+/** Shows the shortcuts. @param {string | HTMLElement} about describes what the page can do */
 export function showHelp(about) {
   const toggle = h('input', { type: 'checkbox', checked: hasKeys(), onchange: () => setKeys(toggle.checked) });
   open({

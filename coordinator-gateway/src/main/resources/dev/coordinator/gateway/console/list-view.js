@@ -5,7 +5,7 @@
 import { get } from './api.js';
 import { h } from './dom.js';
 import { Feed } from './feed.js';
-import { choice, counted, empty, number, pager, searchField } from './parts.js';
+import { choice, counted, empty, number, pageTokens, pager, searchField } from './parts.js';
 import { conditionName, countOf, poolTable } from './pool-table.js';
 import { toPage } from './route.js';
 
@@ -37,28 +37,24 @@ export class ListView {
   #context;
   #feed;
   #filters;
-  #remember;
-  /** @type {string[]} Tokens of the pages after the first, up to the one that is shown. */
-  #tokens = [];
   /** @type {Search | null} The first pools by name, while the first search is running. */
   #first = null;
 
   /**
    * @param {Context} context
    * @param {URLSearchParams} parameters
-   * @param {(hash: string) => void} remember receives the link to the list when its filters change
    */
-  constructor(context, parameters, remember) {
+  constructor(context, parameters) {
     /** @type {(name: string, allowed: string[]) => string} */
     const oneOf = (name, allowed) => allowed.find((each) => each === parameters.get(name)) ?? '';
     this.#context = context;
-    this.#remember = remember;
     this.#filters = {
       q: parameters.get('q') ?? '',
       label: parameters.get('label') ?? '',
       state: oneOf('state', STATES.map(([state]) => state)),
       order: oneOf('order', Object.keys(ORDERS)),
       reversed: oneOf('reversed', ['yes']),
+      page: parameters.get('page') ?? '',
     };
     /** @type {Feed<Search>} */
     this.#feed = new Feed((consistency, signal) => this.#search(consistency, signal), PAUSE_MS, context);
@@ -67,7 +63,7 @@ export class ListView {
 
   /** @param {AbortSignal} signal */
   run(signal) {
-    this.#remember(toPage('pools', this.#filters));
+    this.#context.listHash = toPage('pools', this.#filters);
     this.#feed.run(signal);
   }
 
@@ -79,7 +75,7 @@ export class ListView {
     if ((this.#feed.data ?? this.#first) === null && Object.values(this.#filters).join('') === '') {
       await this.#showFirstPools(signal);
     }
-    const { q, label, state, order, reversed } = this.#filters;
+    const { q, label, state, order, reversed, page } = this.#filters;
     const request = {
       query: q,
       label,
@@ -87,7 +83,7 @@ export class ListView {
       order: `POOL_ORDER_${ORDERS[order || 'urgency']}`,
       reversed: reversed !== '',
       page_size: PAGE,
-      page_token: this.#tokens.at(-1),
+      page_token: pageTokens(page).at(-1),
       consistency,
     };
     return get('pools:search', request, { signal, patience: PATIENCE_MS });
@@ -114,15 +110,9 @@ export class ListView {
 
   /** @param {Record<string, string>} change */
   #filter(change) {
-    Object.assign(this.#filters, change);
-    history.replaceState(null, '', toPage('pools', this.#filters));
-    this.#remember(location.hash);
-    this.#turn([]);
-  }
-
-  /** @param {string[]} tokens */
-  #turn(tokens) {
-    this.#tokens = tokens;
+    Object.assign(this.#filters, { page: '' }, change);
+    this.#context.listHash = toPage('pools', this.#filters);
+    history.replaceState(null, '', this.#context.listHash);
     this.#feed.restart();
     this.#context.redraw();
   }
@@ -172,7 +162,7 @@ export class ListView {
   render() {
     const found = this.#feed.data;
     const shown = found ?? this.#first;
-    const { q, label, state } = this.#filters;
+    const { q, label, state, page } = this.#filters;
     return h(
       'article',
       { class: 'list', onkeydown: (/** @type {KeyboardEvent} */ event) => this.#key(event) },
@@ -198,7 +188,7 @@ export class ListView {
         { id: 'results', class: 'card flush', 'aria-busy': String(found === null || this.#feed.isOutdated) },
         shown && poolTable(shown, found ? this.#feed.age : 0, (text, order, name) => this.#heading(text, order, name)),
         found?.pools.length === 0 &&
-          empty(q || label || state || this.#tokens.length > 0 ? 'No pool matches.' : 'There are no pools yet. The first check-in creates one.'),
+          empty(q || label || state || page ? 'No pool matches.' : `No pool exists${this.#context.rights.scope}. The first check-in creates one.`),
         this.#footer(found),
       ),
     );
@@ -217,7 +207,7 @@ export class ListView {
 
   /** @param {Search | null} found */
   #footer(found) {
-    const before = this.#tokens.length * PAGE;
+    const before = pageTokens(this.#filters.page).length * PAGE;
     const total = found ? countOf(found, this.#filters.state) : 0;
     const range = found && total > PAGE ? `${number(before + 1)}–${number(before + found.pools.length)} of ` : '';
     const next = this.#feed.isOutdated ? '' : (found?.nextPageToken ?? '');
@@ -225,7 +215,7 @@ export class ListView {
       'div',
       { id: 'pages', class: 'pages' },
       h('p', { id: 'summary' }, found ? `${range}${counted(total, 'pool')}, by ${this.#order}` : 'Searching all pools…'),
-      (total > PAGE || before > 0) && pager(this.#tokens, next, (tokens) => this.#turn(tokens)),
+      (total > PAGE || before > 0) && pager(this.#filters.page, next, (page) => this.#filter({ page })),
     );
   }
 }

@@ -3,9 +3,9 @@
 /** @import {Change, Cluster, Context, Page} from './types.js' */
 
 import { announce } from './announce.js';
-import { get } from './api.js';
 import { ClusterView } from './cluster-view.js';
-import { patch, rememberFocus, setAttribute, setText } from './dom.js';
+import { withdraw } from './dialog.js';
+import { h, patch, rememberFocus, setAttribute, setText } from './dom.js';
 import { EventsView } from './events-view.js';
 import { Feed } from './feed.js';
 import { HostDrain } from './host-drain.js';
@@ -15,11 +15,14 @@ import { JobsView } from './jobs-view.js';
 import { listen, showHelp } from './keys.js';
 import { ListView } from './list-view.js';
 import { LiveChanges } from './live.js';
+import { Notice } from './notice.js';
 import { OverviewView } from './overview-view.js';
 import { PoolView } from './pool-view.js';
 import { THEMES, applyTheme, setTheme, theme } from './preferences.js';
+import { readCluster } from './quorum.js';
+import { Rights } from './rights.js';
 import { parse, toPage } from './route.js';
-import { isTokenWanted, onSession, signOut, token } from './session.js';
+import { signOut, token } from './session.js';
 import { askToSignIn } from './sign-in.js';
 
 const TICK_MS = 1_000;
@@ -29,19 +32,16 @@ const CLUSTER_PAUSE_MS = 2_000;
 /** @param {string} id */
 const find = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
-/** @type {(consistency: string, signal: AbortSignal) => Promise<Cluster>} */
-async function readCluster(_, signal) {
-  const status = await get('cluster/status', {}, { signal });
-  return { status, activity: await get('cluster/activity', {}, { signal }) };
-}
-
 /** @implements {Context} */
 class Console {
-  offersActions = document.documentElement.dataset.actions === 'on';
   redraw = () => this.#scheduleRedraw();
-  signIn = () => askToSignIn(() => this.#restart());
   /** @type {Feed<Cluster>} */
   cluster = new Feed(readCluster, CLUSTER_PAUSE_MS, this);
+  rights = new Rights(this.cluster);
+  /** @type {Notice} */
+  notice = new Notice(this);
+  /** The list of pools with the filters that it had last. */
+  listHash = toPage('pools');
   #live = new LiveChanges(
     () => this.cluster.data?.activity.cursor ?? '',
     (change) => this.#poolChanged(change),
@@ -53,41 +53,46 @@ class Console {
   /** @type {AbortController | null} */
   #connection = null;
   #pageConnection = new AbortController();
-  /** The list with the filters that it had last. */
-  #listHash = toPage('pools');
   #isScheduled = false;
   /** @type {boolean | null} */
   #wasStale = null;
-  /** No token was entered and the node requires one: the page asks for it and sends no requests until then. */
+  /** The node lets this user read nothing: the page says why, and sends no requests until the user signs in. */
   #isLocked = false;
+
+  get now() {
+    return this.cluster.data ? Number(this.cluster.data.status.wallTimeMs) + this.cluster.age : Date.now();
+  }
+
+  /** All pages are stale if the cluster is. The data of a single page can also be stale alone. */
+  get source() {
+    return this.cluster.source.isStale || !this.#page.source.isStale ? this.cluster.source : this.#page.source;
+  }
 
   start() {
     applyTheme();
     addEventListener('hashchange', () => this.#route());
     document.addEventListener('visibilitychange', () => this.#resume());
-    onSession(() => this.#restart());
-    find('account').onclick = () => (token() ? this.#signOut() : this.signIn());
+    find('account').onclick = () => (token() ? this.#signOut() : this.#signIn());
     find('theme').onclick = () => this.#nextTheme();
     find('help').onclick = () => this.#help();
     find('skip').onclick = (event) => {
       event.preventDefault();
       find('main').focus();
     };
-    find('stale-sign-in').onclick = this.signIn;
-    find('sign-in-button').onclick = this.signIn;
+    find('sign-in-button').onclick = () => this.#signIn();
     listen({
       '/': () => this.#search(),
       '?': () => this.#help(),
       s: () => this.#page instanceof ListView && this.#page.nextOrder(),
       r: () => this.#page instanceof ListView && this.#page.reverse(),
       o: () => location.assign(toPage('')),
-      p: () => location.assign(toPage('pools')),
+      p: () => find('to-pools').click(),
       e: () => location.assign(toPage('events')),
       j: () => location.assign(toPage('jobs')),
       h: () => location.assign(toPage('hosts')),
       c: () => location.assign(toPage('cluster')),
       t: () => this.#nextTheme(),
-      Escape: () => (this.#page instanceof ListView ? this.#page.clearSearch() : this.#page instanceof PoolView && location.assign(this.#listHash)),
+      Escape: () => (this.#page instanceof ListView ? this.#page.clearSearch() : this.#page instanceof PoolView && location.assign(this.listHash)),
     });
     this.#showTheme();
     this.#showPage();
@@ -102,13 +107,13 @@ class Console {
       case 'pool':
         return new PoolView(this, pool, parameters);
       case 'pools':
-        return new ListView(this, parameters, (hash) => (this.#listHash = hash));
+        return new ListView(this, parameters);
       case 'events':
         return new EventsView(this, parameters);
       case 'jobs':
         return new JobsView(this, parameters);
       case 'host':
-        return new HostView(this, parameters.get('label') || 'host');
+        return new HostView(this, parameters, this.#drain);
       case 'hosts':
         return new HostsView(this, parameters, this.#drain);
       case 'cluster':
@@ -140,12 +145,14 @@ class Console {
     }
   }
 
-  /** Restarts all requests, with another token or after the machine was suspended. */
-  #restart() {
-    this.#suspend('reconnecting');
-    this.#isLocked = false;
-    this.#resume();
-    this.#draw();
+  /** @param {string} denial */
+  #lock(denial) {
+    this.#suspend('signed out');
+    this.#isLocked = true;
+    this.cluster.data = null;
+    this.#drain.forget();
+    this.#route();
+    setText(find('sign-in-text'), token() ? `The node shows nothing for your token: ${denial}.` : 'This node requires a token to show its pools.');
   }
 
   #follow() {
@@ -157,6 +164,8 @@ class Console {
   }
 
   #route() {
+    withdraw();
+    this.notice.dismiss();
     this.#page = this.#createPage();
     this.#follow();
     this.#showPage();
@@ -169,6 +178,7 @@ class Console {
     for (const link of document.querySelectorAll('.top nav a')) {
       setAttribute(link, 'aria-current', link.id === `to-${section}` ? 'page' : null);
     }
+    setAttribute(find('to-pools'), 'href', this.#page instanceof PoolView ? this.listHash : toPage('pools'));
     this.#wasStale = null;
     find('main').replaceChildren();
     this.#draw();
@@ -195,7 +205,8 @@ class Console {
 
   #tick() {
     if (this.#connection !== null && this.cluster.source.hasSlept()) {
-      this.#restart();
+      this.#suspend('reconnecting');
+      this.#resume();
     }
     if (!document.hidden) {
       this.#draw();
@@ -203,8 +214,13 @@ class Console {
   }
 
   #draw() {
+    if (this.cluster.source.denial && !this.#isLocked) {
+      this.#lock(this.cluster.source.denial);
+    }
+    const { denial } = this.#page.source;
     const restoreFocus = rememberFocus();
-    patch(find('main'), this.#page.render());
+    const notices = h('div', { id: 'notices' }, this.#drain.render(), this.notice.render());
+    patch(find('main'), notices, denial ? deniedPage(this.#page.title, denial) : this.#page.render());
     restoreFocus();
     const name = this.cluster.data?.status.clusterName ?? '';
     setText(find('cluster-name'), name);
@@ -213,37 +229,45 @@ class Console {
       document.title = title;
     }
     this.#showSource();
+    this.#showUser();
   }
 
   /** Shows how current the data is, and announces it when that changes. */
   #showSource() {
-    const source = this.#page.source;
-    if (!this.#isLocked && !token() && source.at === null && source.wantsToken) {
-      this.#isLocked = true;
-      this.#suspend('signed out');
-    }
-    const wantsToken = this.#isLocked || this.cluster.source.wantsToken;
-    const isUnread = source.at === null && !source.isStale;
-    const liveness = source.isStale ? 'STALE' : isUnread ? 'Loading' : this.#live.isWatching ? 'Live' : 'Polling';
-    find('sign-in').hidden = !this.#isLocked;
-    find('main').hidden = this.#isLocked;
-    find('main').classList.toggle('outdated', source.isStale);
-    find('liveness').hidden = this.#isLocked;
+    const { source } = this;
+    const page = this.#page.source;
+    const isStale = source.isStale && !source.denial && !this.#isLocked;
+    const isUnread = source.at === null || (page.at === null && !page.isStale);
+    const liveness = isStale ? 'STALE' : isUnread ? 'Loading' : this.#live.isWatching ? 'Live' : 'Polling';
+    find('main').classList.toggle('outdated', isStale);
+    find('liveness').hidden = this.#isLocked || source.denial !== '';
     setText(find('liveness'), liveness);
     setAttribute(find('liveness'), 'class', liveness.toLowerCase());
     setAttribute(find('liveness'), 'title', source.sentence());
-    find('stale').hidden = !source.isStale || this.#isLocked;
-    setText(find('stale-text'), source.isStale ? `STALE: ${source.sentence()}` : '');
-    find('stale-sign-in').hidden = !wantsToken;
-    find('account').hidden = !token() && !wantsToken && !isTokenWanted();
-    setText(find('account'), token() ? 'Sign out' : 'Sign in');
-    if (!this.#isLocked && this.#wasStale !== null && this.#wasStale !== source.isStale) {
-      announce(source.isStale ? `The data is outdated: ${source.error}` : 'The data is up to date again');
+    find('stale').hidden = !isStale;
+    setText(find('stale'), isStale ? `STALE: ${source.sentence()}` : '');
+    if (this.#wasStale === !isStale) {
+      announce(isStale ? `The data is outdated: ${source.error}` : 'The data is up to date again');
     }
-    this.#wasStale = isUnread ? null : source.isStale;
+    this.#wasStale = liveness === 'Loading' ? null : isStale;
   }
 
-  /** Reloads the page, so that data that was read with the token disappears. */
+  /** A user without a token has a name too, if the access rules have one for certificates or for anonymous callers. */
+  #showUser() {
+    const { caller } = this.rights;
+    find('sign-in').hidden = !this.#isLocked;
+    find('main').hidden = this.#isLocked;
+    setText(find('user'), caller?.principal ?? '');
+    setAttribute(find('user'), 'title', caller ? `Signed in as ${caller.principal}, who may read ${caller.readablePools.join(', ')}` : null);
+    find('account').hidden = !token() && !caller && !this.#isLocked;
+    setText(find('account'), token() ? 'Sign out' : 'Sign in');
+  }
+
+  /** Reloads the page, so that nothing stays that was read with other rights. */
+  #signIn() {
+    askToSignIn(() => location.reload());
+  }
+
   #signOut() {
     signOut();
     location.reload();
@@ -270,12 +294,12 @@ class Console {
   }
 
   #help() {
-    showHelp(
-      this.offersActions
-        ? 'The pages of pools, jobs and hosts have actions for operators. Each asks for confirmation.'
-        : 'This console is read-only. Use coordctl for changes, or set http.console to “on” in the configuration.',
-    );
+    showHelp(this.rights.note() || 'The pages of pools, jobs and hosts have actions for operators. Each asks for confirmation.');
   }
 }
+
+/** @type {(title: string, denial: string) => HTMLElement} */
+const deniedPage = (title, denial) =>
+  h('article', { id: 'denied' }, h('h1', { tabindex: '-1' }, title), h('p', { class: 'card' }, `You have no access: ${denial}.`));
 
 new Console().start();

@@ -4,14 +4,16 @@
 
 import { get } from './api.js';
 import { activityCharts } from './charts.js';
-import { clusterFindings, isReachable } from './cluster-view.js';
+import { clusterFindings, staleHealth } from './cluster-view.js';
 import { h } from './dom.js';
 import { briefEventList, incompleteNote } from './event-list.js';
 import { Feed } from './feed.js';
-import { capitalized, card, counted, empty, findingList, icon, number, zoneNote } from './parts.js';
+import { capitalized, card, counted, empty, findingList, icon, listed, number, zoneNote } from './parts.js';
 import { conditionName, countOf, poolTable } from './pool-table.js';
+import { isReachable, silentNodes } from './quorum.js';
 import { toPage } from './route.js';
 import { briefSiteCard, readSites } from './site-cards.js';
+import { isAboutVacancy } from './vacancy.js';
 
 const PAUSE_MS = 2_000;
 const PATIENCE_MS = 30_000;
@@ -118,13 +120,10 @@ export class OverviewView {
 
   /** @type {(cluster: Cluster | null, search: Search | null) => [Tone, string]} */
   #health = (cluster, search) => {
-    if (cluster?.status.leaderId === '' && !this.#context.cluster.source.isStale) {
-      return ['bad', `${cluster.status.nodeId} knows no leader. Without one, no lease is granted or renewed.`];
+    if (this.#context.source.isStale) {
+      return staleHealth(this.#context);
     }
-    if (this.source.isStale) {
-      return ['doubtful', 'The health of the cluster is unknown, because its data can’t be read.'];
-    }
-    return cluster && search ? health(cluster, search, this.#hosts.data?.hosts ?? []) : ['plain', 'Checking all pools…'];
+    return cluster && search ? health(cluster, search, this.#hosts.data?.hosts ?? [], this.#context.rights.scope) : ['plain', 'Checking all pools…'];
   };
 
   /** @param {Search} search */
@@ -134,19 +133,21 @@ export class OverviewView {
       'attention',
       'Needs attention',
       h('a', { href: toPage('pools', { state: all > POOLS ? 'attention' : '' }) }, all > POOLS ? `All ${number(all)}` : 'All pools'),
-      search.pools.length > 0 ? poolTable(search, this.#feed.age) : empty('No pool needs attention.'),
-      findingList(search.pools.flatMap(({ pool }) => whyItKeepsFailing(pool))),
+      search.pools.length > 0 ? poolTable(search, this.#feed.age) : empty(`No pool needs attention${this.#context.rights.scope}.`),
+      findingList(search.pools.flatMap(({ pool }) => failuresOf(pool))),
     );
   }
 }
 
 /**
- * The table has room only for the title of this finding, which doesn't tell what has failed.
+ * The table has room only for the title of a problem, which doesn't tell what has failed.
  *
  * @param {Pool} pool
  */
-const whyItKeepsFailing = ({ name, findings }) =>
-  findings.filter((each) => each.check === 'keeps-failing').map((each) => ({ ...each, text: `${name}: ${each.text}`, remedy: '' }));
+function failuresOf({ name, findings }) {
+  const worst = findings.find((each) => each.check === 'keeps-failing' || (each.severity === 'SEVERITY_PROBLEM' && !isAboutVacancy(each)));
+  return worst ? [{ ...worst, text: `${name}: ${worst.text}`, remedy: '' }] : [];
+}
 
 /**
  * Names the hosts on which nothing checks in any more, because they explain the findings of many pools. If that is true
@@ -163,12 +164,12 @@ function hostsDown(hosts) {
   if (down.length === inUse.length && down.length > 1) {
     return 'No host checks in: the cluster may be unreachable. ';
   }
-  const names = new Intl.ListFormat('en').format(down.length > NAMED_HOSTS ? [...down.slice(0, NAMED_HOSTS), `${down.length - NAMED_HOSTS} more`] : down);
+  const names = listed(down.length > NAMED_HOSTS ? [...down.slice(0, NAMED_HOSTS), `${down.length - NAMED_HOSTS} more`] : down);
   return down.length === 1 ? `Host ${names} is down. ` : `Hosts ${names} are down. `;
 }
 
-/** @type {(cluster: Cluster, search: Search, hosts: Host[]) => [Tone, string]} */
-function health(cluster, search, hosts) {
+/** @type {(cluster: Cluster, search: Search, hosts: Host[], scope: string) => [Tone, string]} */
+function health(cluster, search, hosts, scope) {
   /** @type {(amount: number, noun: string, one: string, many: string) => string} */
   const clause = (amount, noun, one, many) => (amount > 0 ? `${counted(amount, noun)} ${amount === 1 ? one : many}` : '');
   const findings = clusterFindings(cluster);
@@ -182,12 +183,13 @@ function health(cluster, search, hosts) {
   ].filter(Boolean);
   if (clauses.length === 0) {
     return all === 0
-      ? ['plain', 'The cluster is ready. The first check-in creates a pool.']
-      : ['good', 'All is well: every active pool has a primary and a successor.'];
+      ? ['plain', `The cluster is ready, and no pool exists${scope}. The first check-in creates one.`]
+      : ['good', `All is well${scope}: every active pool has a primary and a successor.`];
   }
   const isBad = countOf(search, 'problem') > 0 || findings.some((each) => each.severity === 'SEVERITY_PROBLEM');
-  const cause = countOf(search, 'attention') > 0 ? hostsDown(hosts) : '';
-  return [isBad ? 'bad' : 'doubtful', `${cause}${capitalized(new Intl.ListFormat('en').format(clauses))}.`];
+  const silent = silentNodes(cluster.status);
+  const cause = (silent && `${silent}. `) + (countOf(search, 'attention') > 0 ? hostsDown(hosts) : '');
+  return [isBad ? 'bad' : 'doubtful', `${cause}${capitalized(listed(clauses))}.`];
 }
 
 /** @type {(cluster: Cluster, search: Search | null) => HTMLElement[]} */

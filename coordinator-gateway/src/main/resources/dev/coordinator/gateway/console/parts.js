@@ -15,7 +15,6 @@ const ICONS = {
   doubtful: 'M8 1.8l6.7 12h-13.4ZM8 6.4v3.2M8 11.7v.1',
   bad: 'M5.3 1.5h5.4l3.8 3.8v5.4l-3.8 3.8h-5.4l-3.8-3.8v-5.4ZM5.8 5.8l4.4 4.4M10.2 5.8l-4.4 4.4',
   plain: `${CIRCLE}M8 7.4v3.6M8 5v.1`,
-  waiting: CIRCLE,
   copy: 'M5.5 5.5h8v8h-8ZM10.5 3v-.5h-8v8h.5',
   arrow: 'M2.5 8h11M9.5 4l4 4-4 4',
 };
@@ -35,6 +34,9 @@ export const number = (value) => Number(value).toLocaleString('en-US');
 
 /** @type {(amount: number, noun: string) => string} */
 export const counted = (amount, noun) => `${number(amount)} ${noun}${amount === 1 ? '' : 's'}`;
+
+/** @param {string[]} names */
+export const listed = (names) => new Intl.ListFormat('en').format(names);
 
 /** @param {string} text */
 export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
@@ -203,7 +205,7 @@ export function errorOutput(incident) {
 export const missingErrorOutput = (instance) => h('small', { class: 'no-output' }, `For its error output, see the log of ${instance || 'its instance'}.`);
 
 /**
- * The progress or the result of an action. It stays in view while the page scrolls.
+ * The progress or the result of an action.
  *
  * @param {{id?: string, tone: Tone, button?: string, onclick: () => void}} how
  * @param {...Child} content
@@ -263,17 +265,30 @@ export function dropDown(id, label, choices, selected, select) {
 }
 
 /**
+ * A page in an address consists of the tokens of all pages up to it, so that "Previous" works after a reload.
+ *
+ * @param {string} page empty: the first
+ */
+export const pageTokens = (page) => page.split('.').filter(Boolean);
+
+/**
  * Buttons that turn the pages of a list.
  *
- * @param {string[]} tokens of the pages after the first, up to the one that is shown
+ * @param {string} page that is shown
  * @param {string} next token of the next page; empty if there is none
- * @param {(tokens: string[]) => void} turn
+ * @param {(page: string) => void} turn
  */
-export function pager(tokens, next, turn) {
+export function pager(page, next, turn) {
+  const tokens = pageTokens(page);
+  /** @param {string[]} to */
+  const show = (to) => {
+    turn(to.join('.'));
+    scrollTo(0, 0);
+  };
   /** @type {(id: string, text: string, to: string[], isPossible: boolean) => HTMLElement} */
   const button = (id, text, to, isPossible) =>
-    h('button', { id, type: 'button', 'aria-disabled': String(!isPossible), onclick: () => isPossible && turn(to) }, text);
-  return [button('previous', 'Previous', tokens.slice(0, -1), tokens.length > 0), button('next', 'Next', [...tokens, next], next !== '')];
+    h('button', { id, type: 'button', 'aria-disabled': String(!isPossible), onclick: () => isPossible && show(to) }, text);
+  return [button('previous', 'Previous', tokens.slice(0, -1), page !== ''), button('next', 'Next', [...tokens, next], next !== '')];
 }
 
 /**
@@ -310,7 +325,7 @@ export function searchField(id, label, value, typed) {
 }
 
 /**
- * Button for an action of an operator, which opens a dialog.
+ * Button for an action of an operator, which opens a dialog. An action and its inverse are one button, which keeps the focus.
  *
  * @param {string} action unique on the page
  * @param {string} words
@@ -318,5 +333,6 @@ export function searchField(id, label, value, typed) {
  * @param {string} [about] completes the words for screen readers
  */
 export function actionButton(action, words, onclick, about) {
-  return h('button', { type: 'button', 'data-action': action, 'aria-label': about && `${words}: ${about}`, onclick }, words);
+  const key = action.replace(/^resume/, 'pause').replace(/^uncordon/, 'cordon');
+  return h('button', { type: 'button', 'data-key': key, 'data-action': action, 'aria-label': about && `${words}: ${about}`, onclick }, words);
 }

@@ -17,6 +17,13 @@ const CANDIDATES = 4;
 /** A checkpoint of more characters scrolls in a box. */
 const LONG_VALUE = 200;
 
+/** @type {Record<string, string>} The verdicts whose names don't explain them. */
+const VERDICTS = {
+  CANDIDATE_VERDICT_LIVE_SHORTER: 'joined later',
+  CANDIDATE_VERDICT_QUEUED: 'passed over, because it joined while terms were failing',
+  CANDIDATE_VERDICT_TERM_FAILED: 'passed over, because its term has failed',
+};
+
 /** @type {Record<string, string>} */
 const TIMING_SOURCES = {
   TIMING_SOURCE_DEFAULT: 'default lease',
@@ -170,7 +177,7 @@ export function withoutSteps(changes) {
 }
 
 /** @param {string} verdict */
-const verdictText = (verdict) => (verdict === 'CANDIDATE_VERDICT_LIVE_SHORTER' ? 'joined later' : words(verdict, 'CANDIDATE_VERDICT_'));
+const verdictText = (verdict) => VERDICTS[verdict] ?? words(verdict, 'CANDIDATE_VERDICT_');
 
 /**
  * "Ranking: app-2 (chosen), app-3 (lower priority)".

@@ -31,13 +31,6 @@ export function summary(pool) {
 }
 
 /**
- * The finding that says that the primary's group doesn't run, or not yet.
- *
- * @param {Pool} pool
- */
-export const groupTrouble = (pool) => pool.findings.find((each) => ['part-down', 'group-starting'].includes(each.check));
-
-/**
  * The lease now. It is good only while the primary renews it on time.
  *
  * @param {Pool} pool

@@ -11,7 +11,7 @@ import { JobTable } from './job-table.js';
 import { badge, capitalized, card, changeList, empty, findingList, zoneNote } from './parts.js';
 import { checkpointsCard, forecastCard, instanceTable, primaryCard, priorityNote, ranking, settingsCard, withoutSteps } from './pool-cards.js';
 import { summary } from './pool-text.js';
-import { toPage, toPool } from './route.js';
+import { toPool } from './route.js';
 import { rangeOf, rangePicker, startOf } from './time-range.js';
 import { lanes, legend, recentStart } from './timeline.js';
 import { isAboutVacancy } from './vacancy.js';
@@ -158,11 +158,11 @@ export class PoolView {
         h(
           'div',
           { class: 'title' },
-          h('a', { class: 'up', href: toPage('pools') }, 'Pools'),
+          h('a', { class: 'up', href: this.#context.listHash }, 'Pools'),
           h('h1', { tabindex: '-1' }, this.title),
           data && h('p', { class: 'state' }, summary(data.explanation.pool).map(({ tone, word }) => badge(tone, word))),
         ),
-        data && h('div', { class: 'buttons', role: 'group', 'aria-label': 'Actions' }, this.#buttons(data)),
+        data && (this.#context.rights.note(this.title) || h('div', { class: 'buttons', role: 'group', 'aria-label': 'Actions' }, this.#buttons(data))),
       ),
       data ? this.#content(data) : this.source.at !== null && h('div', { class: 'card' }, empty('This pool does not exist.')),
     );
@@ -186,8 +186,6 @@ export class PoolView {
     const shownInstances = this.#expanded.has('instances') ? MAX_INSTANCES : FIRST_INSTANCES;
     const shownChanges = this.#expanded.has('changes') ? changes : withoutSteps(changes).slice(0, FIRST_CHANGES);
     return [
-      this.#actions.render(),
-      this.#jobs.renderNotice(),
       findingList(pool.findings.filter((each) => pool.primary || !isAboutVacancy(each))),
       data.jobs.length > 0 && card('jobs', 'Jobs', zoneNote(), this.#jobs.render(data.jobs, now, false)),
       h('div', { id: 'now', class: 'columns even' }, primaryCard(data, age, now), forecastCard(explanation)),

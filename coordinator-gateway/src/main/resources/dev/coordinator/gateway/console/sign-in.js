@@ -3,7 +3,7 @@
 import { ApiError, get } from './api.js';
 import { field, open } from './dialog.js';
 import { h } from './dom.js';
-import { isSendable, signIn, signOut, token } from './session.js';
+import { isSendable, signIn } from './session.js';
 
 /** Opens the dialog. @param {function()} done called after a successful sign-in */
 export function askToSignIn(done) {
@@ -29,22 +29,17 @@ async function take(input, dialog, done) {
     dialog.fail('This is not a valid token: it contains spaces or special characters.');
     return false;
   }
-  const before = token();
-  signIn(text);
   try {
-    await get('cluster/status');
+    await get('cluster/status', {}, { bearer: text });
   } catch (failure) {
-    if (failure instanceof ApiError && failure.status === 401) {
-      if (before) {
-        signIn(before);
-      } else {
-        signOut();
-      }
-      dialog.fail(failure.message);
+    const status = failure instanceof ApiError ? failure.status : 0;
+    // A token without permissions is valid, and the page then says what it lacks.
+    if (status !== 403) {
+      dialog.fail(status === 401 ? failure.message : `The token could not be checked: ${failure.message}.`);
       return false;
     }
-    // Other errors don't mean that the token is invalid.
   }
+  signIn(text);
   done();
   return true;
 }

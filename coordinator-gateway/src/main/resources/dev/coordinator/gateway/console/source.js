@@ -15,8 +15,8 @@ export class Source {
   at = null;
   error = '';
   isFromOneNode = false;
-  /** The node requires a token. */
-  wantsToken = false;
+  /** Why the node denies the data to this user; empty if it doesn't. */
+  denial = '';
   #stoppedAt = null;
   #drift = 0;
 
@@ -26,7 +26,7 @@ export class Source {
     this.at = performance.now();
     this.error = '';
     this.isFromOneNode = false;
-    this.wantsToken = false;
+    this.denial = '';
     this.#stoppedAt = null;
     this.#drift = Date.now() - performance.now();
   }
@@ -43,7 +43,7 @@ export class Source {
   /** The data could not be read again. */
   stop(failure) {
     this.error = describe(failure);
-    this.wantsToken = failure instanceof ApiError && failure.status === 401;
+    this.denial = failure instanceof ApiError && failure.isDenial ? failure.message : '';
     this.isFromOneNode = false;
     this.#stoppedAt ??= performance.now();
   }
@@ -64,7 +64,6 @@ export class Source {
     return this.at !== null && Math.abs(Date.now() - performance.now() - this.#drift) > SLEPT_MS;
   }
 
-  /** The id of the node is unknown if the user may see pools but not the cluster. */
   #read() {
     return `read ${ago(performance.now() - this.at)}${this.node ? ` through ${this.node}` : ''}`;
   }
@@ -75,19 +74,19 @@ export class Source {
       return this.at === null ? 'Loading…' : this.#read();
     }
     if (this.at === null) {
-      return `No data yet: ${this.error}.`;
+      return `${this.error}. There is no data yet.`;
     }
-    const what = this.isFromOneNode ? `data of ${this.node || 'one node'} only` : this.#read();
-    return `${what}; ${this.error}. Countdowns are stopped.`;
+    const what = this.isFromOneNode ? `of ${this.node || 'one node'} only` : this.#read();
+    return `${this.error}. You see data ${what}, and countdowns are stopped.`;
   }
 }
 
 const ago = (millis) => (millis < 1000 ? 'less than 1s ago' : `${rough(Math.floor(millis / 1000) * 1000)} ago`);
 
-/** Describes an error briefly. */
-export function describe(failure) {
+/** Describes an error briefly. The node's advice on repeating a request is for programs. */
+function describe(failure) {
   if (failure instanceof ApiError) {
-    return failure.status === 401 ? 'sign in to see the data' : failure.message;
+    return failure.isTemporary ? failure.message.split(';')[0] : failure.message;
   }
   return failure && failure.message ? `the node does not respond: ${failure.message}` : String(failure);
 }

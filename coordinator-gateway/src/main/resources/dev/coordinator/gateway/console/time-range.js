@@ -60,12 +60,19 @@ export function rangePicker(usual, range, start, select) {
       const next = changed(input.value && String(new Date(input.value).getTime()));
       const isValid = isTime(next.since) && (next.until === '' || (isTime(next.until) && Number(next.until) > Number(next.since)));
       input.setCustomValidity(isValid ? '' : 'The range needs a start, and must end after it.');
-      if (isValid) {
+      if (input.reportValidity()) {
         select(next);
       }
     };
+    // The field must not keep showing a time that is not in use.
+    /** @param {Event} event */
+    const onblur = (event) => {
+      const input = /** @type {HTMLInputElement} */ (event.target);
+      input.value = input.validity.valid ? input.value : input.defaultValue;
+      input.setCustomValidity('');
+    };
     const value = time && localTime(Number(time)).slice(0, 16).replace(' ', 'T');
-    return h('label', {}, label, h('input', { type: 'datetime-local', value, onchange }));
+    return h('label', {}, label, h('input', { type: 'datetime-local', value, onchange, onblur }));
   };
   const isCustom = isTime(range.since);
   const choose = (/** @type {string} */ since) => select({ since: since || String(Math.floor(start / 60_000) * 60_000), until: '' });

@@ -12,7 +12,7 @@
  * @typedef {{job: string, kind: string, due: string, instanceId: string, errorOutput: string, background: boolean,
  *   source?: JobSource}} JobIncident
  * @typedef {{pool: string, time: string, cause: string, severity: string, text: string, to: string, host: string, outageMs: string,
- *   ongoing: boolean, job?: JobIncident}} PoolEvent
+ *   ongoing: boolean, endTime?: string, job?: JobIncident}} PoolEvent
  * @typedef {{text: string, cause: string, severity: string, firstTime: string, lastTime: string, pool: string,
  *   host: string, count: number, events: PoolEvent[]}} EventGroup
  * @typedef {{groups: EventGroup[], omittedEvents: string, incompletePools: number,
@@ -25,12 +25,13 @@
  * @typedef {{name: string, result: string, lastRun?: string, nextRun?: string, overdue: boolean, missed: string,
  *   interrupted: string, pool: string, schedule: string, timeZone: string, paused: boolean, pause?: Suspension,
  *   runRequested: boolean, runs: JobRun[], findings: Finding[], source?: JobSource, timeLimitMs: string,
- *   stoppable: boolean, background?: {count: number, firstDue: string}, heldForMs: string, lastIncident?: JobIncident}} Job
+ *   stoppable: boolean, background?: {count: number, firstDue: string}, heldForMs: string, lastIncident?: JobIncident,
+ *   withoutPrimary: boolean}} Job
  * @typedef {{due: string, result: string, started?: string, instanceId: string, durationMs?: string,
- *   exitStatus?: number, requested: boolean}} JobRun
+ *   exitStatus?: number, requested: boolean, incidentKind: string}} JobRun
  * @typedef {{name: string, state: string, primary?: Primary, designated: string, leaseRemainingMs: string,
  *   settings: Settings, paused: boolean, instances: number, live: number, successors: number, nextInLine: string[],
- *   lastChange?: Change, findings: Finding[], jobs: Job[], timingSource: string}} Pool
+ *   lastChange?: Change, findings: Finding[], jobs: Job[], timingSource: string, lastAction: string}} Pool
  * @typedef {{instanceId: string, role: string, live: boolean, fresh: boolean, left: boolean, priority: number,
  *   electable: boolean, address: string, labels: Record<string, string>, lastCheckInAgoMs: string,
  *   liveForMs: string, unelectableReason: string, cordon?: Suspension, eviction?: object}} Instance
@@ -56,7 +57,8 @@
  * @typedef {{name: string, nodeIds: string[], instances: number, primaries: number, verdict?: Finding}} Site
  * @typedef {{clusterId: string, clusterName: string, nodeId: string, role: string, term: string, leaderId: string,
  *   appliedIndex: string, committedIndex: string, instances: string, rulesVersion: string, wallTimeMs: string,
- *   nodes: ClusterNode[], links: NodeLink[], criticalNodeIds: string[], findings: Finding[]}} Status
+ *   nodes: ClusterNode[], links: NodeLink[], criticalNodeIds: string[], findings: Finding[], caller?: Caller}} Status
+ * @typedef {{principal: string, readablePools: string[], operablePools: string[]}} Caller
  * @typedef {{nodeId: string, version: string, uptimeMs: string, connections: number, diskFreeBytes: string,
  *   logWrites?: {count: string, p99Us: string}, certificateEndMs: string, findings: Finding[]}} NodeReport
  * @typedef {{endMs: string, lengthMs: number, checkIns: number, failovers: number, handovers: number,
@@ -71,9 +73,12 @@
  *
  * @typedef {object} Context
  * @property {import('./feed.js').Feed<Cluster>} cluster
- * @property {boolean} offersActions
+ * @property {import('./source.js').Source} source says how current the page is
+ * @property {import('./rights.js').Rights} rights
+ * @property {import('./notice.js').Notice} notice
+ * @property {number} now by the node's wall clock
+ * @property {string} listHash link to the list of pools, with the filters that it had last
  * @property {() => void} redraw
- * @property {() => void} signIn asks for a token
  */
 
 /**

@@ -8,6 +8,7 @@ import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -15,56 +16,33 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Operations in the web console, and its state when the node is unreachable. */
 @Tag("integration")
 final class ConsoleActionsIT {
 
-    /** Replaces {@code fetch} in the page: requires one known token, like a node with access control. */
-    private static final String WANTS_A_TOKEN = """
+    /** Lets the first preview fail, as during an election. */
+    private static final String PREVIEW_FAILS_ONCE = """
             const real = window.fetch;
             window.fetch = (url, request) => {
-              window.asked = (window.asked || []).concat(String(url));
-              if (request.headers.Authorization === 'Bearer right') {
-                const { Authorization, ...others } = request.headers;
-                return real(url, { ...request, headers: others });
-              }
-              const body = JSON.stringify({ code: 16, message: 'this token is not known here', details: [] });
-              return Promise.resolve(new Response(body, { status: 401 }));
-            };
-            """;
-
-    /** Lets each preview, switchover and cordon fail once, as during an election. */
-    private static final String FAILS_ONCE = """
-            const real = window.fetch;
-            const seen = new Set();
-            window.fetch = (url, request) => {
-              if (/:preview|:cordon|:switchOver/.test(url.pathname) && seen.size < seen.add(url.pathname).size) {
+              if (url.pathname.endsWith(':preview') && !window.hasFailed) {
+                window.hasFailed = true;
                 return Promise.resolve(new Response('{"message": "no leader"}', { status: 503 }));
               }
               return real(url, request);
             };
             """;
 
-    /** Holds back cordons until the test calls {@code proceed}. */
-    private static final String HOLDS_CORDONS = """
+    /** The first operation is applied, but its response is lost. */
+    private static final String LOSES_A_RESPONSE = """
             const real = window.fetch;
-            window.fetch = async (url, request) => {
-              if (url.pathname.endsWith(':cordon') && !window.proceed) {
-                await new Promise((resolve) => { window.proceed = resolve; });
-              }
-              return real(url, request);
-            };
-            """;
-
-    /** Counts how often the page has read a single pool whose group is starting. */
-    private static final String COUNTS_READS_OF_STARTS = """
-            const real = window.fetch;
-            window.readsOfStarts = 0;
             window.fetch = async (url, request) => {
               const response = await real(url, request);
-              if (/pools.demo-[0-9]+$/.test(url.pathname) && (await response.clone().text()).includes('group-starting')) {
-                window.readsOfStarts++;
+              if (request.method === 'POST' && !window.hasFailed) {
+                window.hasFailed = true;
+                throw new TypeError('connection reset');
               }
               return response;
             };
@@ -81,6 +59,7 @@ final class ConsoleActionsIT {
             };
             """;
 
+    private static final String BY_A_COLLEAGUE = "{\"requestedBy\": \"a colleague\", \"comment\": \"urgent\"}";
     private static final String ESCAPE = "\uE00C";
 
     @TempDir
@@ -126,6 +105,7 @@ final class ConsoleActionsIT {
 
     @AfterEach
     void leavePage() throws Exception {
+        browser.run("if (location.host) localStorage.clear()"); // It has the name of the operator.
         browser.go("about:blank");
         browser.resize(1280, 800);
         browser.log(); // Otherwise the next test would see it.
@@ -148,12 +128,11 @@ final class ConsoleActionsIT {
                 .isEqualTo("coordctl switchover " + pool + " --to b --comment 'new kernel'");
         browser.click("dialog button.primary");
 
-        browser.awaitText(".notice", "a is asked to stop; then b takes over.");
+        browser.awaitText(".notice", "You requested a switchover of " + pool + " to b.");
         browser.awaitText(".state", "draining");
-        assertThat(browser.text(".progress")).contains("Requested", "a stops");
         checkIn("a", "{\"release\": true}");
         checkIn("b", "{}");
-        browser.awaitText(".notice", "b is primary, epoch " + epoch() + ", after a: switchover");
+        browser.awaitText(".notice", "The lease went to b.");
         browser.awaitText(".changes", "by alice in the console from 127.0.0.1: new kernel");
         browser.awaitPrimary("b");
         assertThat(browser.log()).isEmpty();
@@ -169,11 +148,11 @@ final class ConsoleActionsIT {
 
         confirm();
 
-        browser.awaitText("dialog .trouble", "Nothing was changed");
+        browser.awaitText("dialog .trouble", "Nothing was changed: the pool has changed in the meantime: b is primary");
         browser.awaitText("#effect", "b would be asked to stop; then a would take over.");
         assertThat(node.rest().read("/v1/pools/" + pool).toString()).contains("POOL_STATE_HELD");
         confirm();
-        browser.awaitText(".notice", "b is asked to stop; then a takes over.");
+        browser.awaitText(".notice", "You requested a switchover of " + pool + " to a.");
     }
 
     @Test
@@ -204,32 +183,160 @@ final class ConsoleActionsIT {
 
         confirm();
 
-        browser.awaitText(".notice", "its primary or successor has changed since the preview");
+        browser.awaitText(".notice.doubtful", pool + ": the pool has changed in the meantime");
         assertThat(node.rest().read("/v1/pools/" + pool).toString()).contains("POOL_STATE_HELD");
     }
 
     @Test
     void aRunThatBeginsBehindAnOpenDialogIsNotStopped() throws Exception {
-        checkIn("a", """
-                {"labels": {"coordinator/jobs": "sweep|* * * * *|UTC"}, "jobReport": {"jobs": [{"name": "sweep", "stoppable": true}]}}""");
+        checkIn("a", withJob("h10", ""));
         long due = Instant.now().getEpochSecond();
         startRun(due - 60);
         open("/#/pools/" + pool);
         browser.click("[data-action='stop job']");
+        browser.awaitText("#effect", "would stop the run");
         browser.type("dialog input[name=reason]", "it hangs");
         startRun(due);
 
         confirm();
 
         browser.awaitText("dialog .trouble", "has no run with that due time in progress");
-        browser.press(ESCAPE);
-        browser.awaitThat("!document.querySelector('dialog')");
-        browser.go("about:blank");
-        open("/#/pools/" + pool);
-        browser.click("[data-action='stop job']");
-        browser.type("dialog input[name=reason]", "this one too");
         confirm();
-        browser.awaitText("#job-notice", "The run was asked to stop");
+        browser.awaitText(".notice", "You requested the stop of a run of the job sweep");
+    }
+
+    private static String withJob(String host, String more) {
+        return """
+                {"labels": {"host": "%s", "coordinator/jobs": "sweep|0 3 1 1 *|UTC"},
+                 "jobReport": {"jobs": [{"name": "sweep", "stoppable": true}]}%s}""".formatted(host, more);
+    }
+
+    /** The first column is an earlier action that makes the button appear. */
+    @ParameterizedTest
+    @CsvSource({
+        ", make b, :switchOver",
+        ", switchOver, /instances/c:cordon",
+        ", failOver, :pause",
+        ":switchOver, callOffHandover, :failOver",
+        ", pause, :pause",
+        ":pause, resume, /instances/c:cordon",
+        ", cordon b, /instances/b:cordon",
+        "/instances/b:cordon, uncordon b, /instances/b:cordon",
+        ", run job, /jobs/sweep:pause",
+        ", pause job, /jobs/sweep:pause",
+        "/jobs/sweep:pause, resume job, :pause"
+    })
+    void anActionOfAColleagueBehindADialogIsNamedAndStays(@Nullable String earlier, String button, String action)
+            throws Exception {
+        checkIn("a", withJob("h10", ""));
+        if (earlier != null) {
+            operate(earlier, "{}");
+        }
+
+        assertRefusedAfter(button, action);
+    }
+
+    @Test
+    void noRunIsStoppedAfterAnActionOfAColleague() throws Exception {
+        checkIn("a", withJob("h10", ""));
+        startRun(Instant.now().getEpochSecond());
+
+        assertRefusedAfter("stop job", ":pause");
+    }
+
+    private void assertRefusedAfter(String button, String action) throws Exception {
+        open("/#/pools/" + pool);
+        prepare(button);
+        operate(action, BY_A_COLLEAGUE);
+        String history = history();
+
+        confirm();
+
+        browser.awaitText("dialog .trouble[role=alert]", "Nothing was changed");
+        assertThat(browser.text("dialog .trouble[role=alert]")).contains("a colleague");
+        assertThat(history()).isEqualTo(history);
+    }
+
+    @Test
+    void aDrainAndItsEndLeaveAPoolOnWhichAColleagueHasActed() throws Exception {
+        checkIn("b", "{\"labels\": {\"host\": \"h11\"}}");
+        open("/#/host?label=host=h11");
+        assertDrainLeavesThePool("drain host=h11");
+
+        prepare("drain host=h11");
+        confirm();
+        browser.awaitText(".notice", "You drained host=h11 in 1 of 1 pool.");
+
+        assertDrainLeavesThePool("undrain host=h11");
+    }
+
+    private void assertDrainLeavesThePool(String button) throws Exception {
+        prepare(button);
+        operate("/instances/c:cordon", BY_A_COLLEAGUE);
+        operate("/instances/c:uncordon", BY_A_COLLEAGUE);
+        String history = history();
+
+        confirm();
+
+        browser.awaitText(".notice.doubtful", "a colleague");
+        assertThat(browser.text(".notice")).contains("0 of 1 pool");
+        assertThat(history()).isEqualTo(history);
+    }
+
+    @Test
+    void anActionWhoseResponseIsLostIsAppliedOnce() throws Exception {
+        open("/#/pools/" + pool);
+        browser.run(LOSES_A_RESPONSE);
+        prepare("switchOver");
+        confirm();
+        browser.awaitText("dialog .trouble", "may have been applied");
+        checkIn("a", "{\"release\": true}");
+        checkIn("b", "{}");
+        checkIn("a", "{}");
+        String history = history();
+
+        confirm();
+
+        browser.awaitText("dialog .trouble", "This attempt changed nothing, but the earlier one may have");
+        assertThat(history()).isEqualTo(history);
+    }
+
+    @Test
+    void aDialogClosesWithItsPage() throws Exception {
+        open("/#/pools");
+        open("/#/pools/" + pool);
+        prepare("cordon a");
+
+        browser.goBack();
+
+        browser.awaitThat("!document.querySelector('dialog')");
+    }
+
+    @Test
+    void afterAnUncordonTheFocusStaysOnItsButton() throws Exception {
+        operate("/instances/b:cordon", "{}");
+        open("/#/pools/" + pool);
+        prepare("uncordon b");
+
+        confirm();
+
+        browser.awaitThat("document.querySelector('[data-action=\"make b\"]')");
+        browser.awaitThat("document.activeElement.dataset.action === 'cordon b'");
+    }
+
+    /** Opens a dialog, and waits until it can be confirmed. */
+    private static void prepare(String button) throws Exception {
+        browser.click("[data-action='" + button + "']");
+        browser.type("dialog input[name=reason]", "maintenance");
+        browser.awaitThat("!document.querySelector('dialog button.primary').disabled");
+    }
+
+    private void operate(String action, String body) throws Exception {
+        node.rest().send("POST", "/v1/pools/" + pool + action, body);
+    }
+
+    private String history() throws Exception {
+        return node.rest().read("/v1/pools/" + pool + "/history").get("changes").toString();
     }
 
     private void startRun(long due) throws Exception {
@@ -255,13 +362,13 @@ final class ConsoleActionsIT {
         browser.click("[data-action='make b']");
         browser.type("dialog input[name=reason]", "new kernel");
         confirm();
-        browser.awaitText(".notice", "then b takes over");
+        browser.awaitText(".notice", "You requested a switchover");
 
         checkIn("a", "{\"release\": true, \"electable\": false}");
         checkIn("b", "{\"electable\": false}");
         checkIn("c", "{}");
 
-        browser.awaitText(".notice.doubtful", "b is not primary. c is primary");
+        browser.awaitText(".notice.doubtful", "The lease went to c instead of b.");
     }
 
     @Test
@@ -282,19 +389,28 @@ final class ConsoleActionsIT {
     }
 
     @Test
-    void theNoticeOfAPauseEndsWithItAndItsTimeIsLocal() throws Exception {
+    void theNoticeOfAPauseStaysTrueAfterItsEndAndTimesAreLocal() throws Exception {
         browser.devtools("Emulation.setTimezoneOverride", "{\"timezoneId\": \"Asia/Tokyo\"}");
         open("/#/pools/" + pool);
         browser.click("[data-action=pause]");
         browser.type("dialog input[name=reason]", "network");
         confirm();
-        browser.awaitText(".notice", "is paused");
+        browser.awaitText(".notice", "You paused");
         browser.awaitText(".findings", "since");
         assertThat(browser.text(".findings")).contains(" " + browser.text(".changes time"));
 
         node.rest().send("POST", "/v1/pools/" + pool + ":resume", "{}");
 
-        browser.awaitThat("!document.querySelector('.notice')");
+        browser.awaitText(".state", "held");
+        assertThat(browser.text(".notice p"))
+                .matches("\\d\\d:\\d\\d:\\d\\d You paused the failover of " + pool + "\\.");
+
+        operate(
+                ":scheduleSwitchOver",
+                "{\"at\": \"%s\"}".formatted(Instant.now().plusSeconds(60)));
+
+        browser.awaitText(".changes", "is scheduled");
+        assertThat(browser.text("article")).doesNotContainPattern("\\dT\\d\\d:");
     }
 
     @Test
@@ -382,7 +498,6 @@ final class ConsoleActionsIT {
         checkIn("b", second);
         checkIn("alone", "x", first.formatted(""));
         open("/#/hosts");
-        browser.run(FAILS_ONCE);
 
         browser.click("[data-action='drain host=h1']");
         browser.awaitText("#effect", pool + ": switch over to b, then cordon a");
@@ -397,7 +512,7 @@ final class ConsoleActionsIT {
         checkIn("a", first.formatted(", \"release\": true"));
         checkIn("b", second);
 
-        browser.awaitText(".notice", "host=h1 is only partly drained: 1 of 2 pools");
+        browser.awaitText(".notice", "You drained host=h1 in 1 of 2 pools.");
         browser.awaitText("[data-key=h1]", "partly drained");
         assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
                 .contains("drain host=h1: new kernel");
@@ -408,105 +523,47 @@ final class ConsoleActionsIT {
         browser.click("[data-action='undrain host=h1']");
         browser.type("dialog input[name=reason]", "done");
         confirm();
-        browser.awaitText(".notice", "host=h1 is in service again");
+        browser.awaitText(".notice", "You ended the drain of host=h1 in 1 of 1 pool.");
         assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
                 .doesNotContain("cordon");
         assertThat(browser.log()).isEmpty();
     }
 
     @Test
-    void switchoverWaitsUntilTheGroupRuns() throws Exception {
-        checkIn("b", hostOfGroup("h4", "0"));
-        open("/#/pools/" + pool);
-        browser.click("[data-action=switchOver]");
-        browser.type("dialog input[name=reason]", "new kernel");
-        confirm();
-        browser.awaitText(".state", "draining");
-
-        checkIn("a", "{\"release\": true}");
-        checkIn("b", hostOfGroup("h4", "0"));
-        browser.awaitText(".notice", "Waiting for the service: b is primary, but has not reported");
-
-        checkIn("b", hostOfGroup("h4", String.valueOf(epoch())));
-        browser.awaitThat("!document.querySelector('.notice').textContent.includes('Waiting')");
-        assertThat(browser.text(".notice")).contains("b is primary, epoch " + epoch());
-    }
-
-    @Test
-    void drainWaitsAsLongAsTheHostAllowsItsStart() throws Exception {
-        drainToGroup("h7", "h8");
-        checkIn("b", "{\"labels\": {\"coordinator/started-epoch\": \"0\", \"coordinator/still-starting\": \"3600\"}}");
-        awaitFurtherReadsOfStarts();
-
-        browser.run("const now = performance.now.bind(performance); performance.now = () => now() + 20 * 60_000;");
-        awaitFurtherReadsOfStarts();
-        checkIn("b", hostOfGroup("h8", String.valueOf(epoch())));
-
-        await().atMost(Browser.PATIENCE)
-                .until(() -> node.rest()
-                        .read("/v1/pools/" + pool + "/instances/a")
-                        .toString()
-                        .contains("cordon"));
-    }
-
-    @Test
-    void drainDoesNotCordonIfTheGroupNeverRunsOnTheNewPrimary() throws Exception {
-        drainToGroup("h5", "h6");
-        awaitFurtherReadsOfStarts();
-
-        checkIn("b", "{\"electable\": false, \"release\": true}");
-
-        browser.awaitText(".notice", "b has lost the lease before its service ran");
-        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
-                .doesNotContain("cordon");
-    }
-
-    /** Drains the host of a, until b is primary and its group is yet to start. */
-    private void drainToGroup(String hostOfA, String hostOfB) throws Exception {
-        checkIn("a", "{\"labels\": {\"host\": \"" + hostOfA + "\"}}");
-        checkIn("b", hostOfGroup(hostOfB, "0"));
+    void aDrainWaitsForAJobOnEveryPageAndCanBeStoppedOrInterruptIt() throws Exception {
+        checkIn("a", withJob("h3", ""));
+        checkIn("b", withJob("h4", ""));
+        startRun(Instant.now().getEpochSecond());
         open("/#/hosts");
-        browser.run(COUNTS_READS_OF_STARTS);
-        browser.click("[data-action='drain host=" + hostOfA + "']");
-        browser.type("dialog input[name=reason]", "new kernel");
+        prepare("drain host=h3");
+        confirm();
+        browser.awaitText("#drain", "waits for its job sweep");
+
+        browser.click("#to-jobs");
+        browser.awaitText("tr[data-key='" + pool + " sweep']", "held for a drain");
+        browser.click("#drain button");
+        browser.awaitText("#drain", "0 of 1 pool. It was not finished: you stopped it.");
+
+        browser.click("#to-hosts");
+        prepare("drain host=h3");
+        browser.click("dialog input[name=interrupt-jobs]");
+        browser.awaitText("#equivalent", "--interrupt-jobs");
         confirm();
         await().atMost(Browser.PATIENCE)
                 .until(() -> node.rest().read("/v1/pools/" + pool).toString().contains("POOL_STATE_DRAINING"));
-        checkIn("a", "{\"labels\": {\"host\": \"" + hostOfA + "\"}, \"release\": true}");
-        checkIn("b", hostOfGroup(hostOfB, "0"));
-    }
-
-    private void awaitFurtherReadsOfStarts() throws Exception {
-        browser.run("window.readsOfStarts = 0;");
-        browser.awaitThat("window.readsOfStarts >= 3");
-    }
-
-    private static String hostOfGroup(String host, String startedEpoch) {
-        return "{\"labels\": {\"host\": \"%s\", \"coordinator/started-epoch\": \"%s\"}}".formatted(host, startedEpoch);
-    }
-
-    @Test
-    void drainTakesItsCordonBackIfTheLastOtherCandidateHasGone() throws Exception {
-        checkIn("b", "{\"labels\": {\"host\": \"h3\"}}");
-        open("/#/hosts");
-        browser.run(HOLDS_CORDONS);
-        browser.click("[data-action='drain host=h3']");
-        browser.type("dialog input[name=reason]", "new kernel");
-        confirm();
-        browser.awaitThat("window.proceed");
-
-        node.rest().send("POST", "/v1/pools/" + pool + "/instances/a:cordon", "{}"); // As another drain would.
-        browser.run("proceed()");
-
-        browser.awaitText(".notice", pool + ": no other instance can be primary");
-        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/b").toString())
-                .doesNotContain("cordon");
+        assertThat(node.rest()
+                        .send("POST", "/v1/pools/" + pool + "/instances/a:checkIn", withJob("h3", ""))
+                        .toString())
+                .contains("RUNS_AT_STOP_INTERRUPT");
+        checkIn("a", withJob("h3", ", \"release\": true"));
+        checkIn("b", withJob("h4", ""));
+        browser.awaitText("#drain", "You drained host=h3 in 1 of 1 pool.");
     }
 
     @Test
     void previewIsRequestedAgainAfterAFailure() throws Exception {
         open("/#/pools/" + pool);
-        browser.run(FAILS_ONCE);
+        browser.run(PREVIEW_FAILS_ONCE);
 
         browser.click("[data-action=switchOver]");
 
@@ -571,17 +628,18 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=length]", "a while");
         browser.type("dialog input[name=reason]", "network");
         browser.click("dialog button.primary");
-        browser.awaitText("dialog .trouble", "“a while” is not a duration");
-        browser.run("document.querySelector('dialog input[name=length]').value = '30m'");
+        browser.awaitThat("document.activeElement.validationMessage.includes('“a while” is not a duration')");
+        browser.run("document.querySelector('dialog input[name=length]').value = ''");
+        browser.type("dialog input[name=length]", "30m");
         browser.click("dialog button.primary");
 
-        browser.awaitText(".notice", pool + " is paused for 30m. a stays primary");
+        browser.awaitText(".notice", "You paused the failover of " + pool + " for 30m.");
         browser.awaitText(".state", "paused");
 
         browser.click("[data-action=resume]");
         browser.type("dialog input[name=reason]", "network works");
         confirm();
-        browser.awaitText(".notice", "Automatic failover is resumed for " + pool + ". a is primary.");
+        browser.awaitText(".notice", "You resumed the failover of " + pool);
         browser.awaitText(".state", "held");
     }
 
@@ -595,13 +653,13 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=reason]", "disk swap");
         browser.click("dialog button.primary");
 
-        browser.awaitText(".notice", "It is the primary now, so it is asked to stop. Then b takes over.");
+        browser.awaitText(".notice", "You cordoned a in " + pool);
         browser.awaitText(
                 ".instances [data-key=a]", "cordoned by the console from 127.0.0.1: disk swap; without an end time");
         browser.click("[data-action='uncordon a']");
         browser.type("dialog input[name=reason]", "done");
         confirm();
-        browser.awaitText(".notice", "a is no longer cordoned.");
+        browser.awaitText(".notice", "You uncordoned a in " + pool);
     }
 
     @Test
@@ -623,15 +681,14 @@ final class ConsoleActionsIT {
         browser.awaitText("#pools tbody", pool);
 
         node.close();
-        browser.awaitText("#stale", "STALE: read");
-        browser.awaitText("#stale", "the node does not respond"); // A node that is stopping still responds.
-        assertThat(browser.text("#stale")).contains("Countdowns are stopped.");
+        browser.awaitText("#stale", "STALE: the node does not respond"); // A node that is stopping still responds.
+        assertThat(browser.text("#stale")).contains("You see data read", "countdowns are stopped.");
         assertThat(browser.text("#pools tbody")).contains(pool);
         browser.awaitText("#announcements", "The data is outdated");
         assertThat(browser.holds("document.querySelector('main.outdated')")).isTrue();
         String stopped = browser.text("#pools td.left");
-        String age = browser.text("#stale-text");
-        browser.awaitThat("document.getElementById('stale-text').innerText !== " + Browser.quoted(age));
+        String age = browser.text("#stale");
+        browser.awaitThat("document.getElementById('stale').innerText !== " + Browser.quoted(age));
         assertThat(browser.text("#pools td.left")).isEqualTo(stopped);
 
         node.start();
@@ -639,32 +696,6 @@ final class ConsoleActionsIT {
         browser.awaitText("#liveness", "Live");
         checkIn(pool + "-later", "x", "{}");
         browser.awaitText("#pools", "later");
-    }
-
-    @Test
-    void signInSucceedsAndTheTokenIsInNoUrl() throws Exception {
-        browser.goWith(WANTS_A_TOKEN, node.url() + "/#/pools");
-        browser.awaitText("#sign-in", "a token");
-
-        browser.click("#sign-in-button");
-        assertThat(browser.holds("document.querySelector('dialog input[name=token]').type === 'password'"))
-                .isTrue();
-        browser.type("dialog input[name=token]", "wrong");
-        browser.click("dialog button.primary");
-        browser.awaitText("dialog .trouble", "this token is not known here");
-        browser.run("document.querySelector('dialog input[name=token]').value = ''");
-        browser.type("dialog input[name=token]", "right");
-        browser.click("dialog button.primary");
-
-        browser.awaitText("#pools tbody", pool);
-        browser.awaitText("#liveness", "Live");
-        assertThat(browser.holds("window.asked.some((url) => url.includes('right') || url.includes('wrong'))"))
-                .isFalse();
-        assertThat(browser.holds("JSON.stringify({ ...localStorage }).includes('right')"))
-                .isFalse();
-        browser.run("window.isOld = true");
-        browser.click("#account");
-        browser.awaitThat("!window.isOld && sessionStorage.length === 0");
     }
 
     private static void confirm() throws Exception {

@@ -68,7 +68,7 @@ final class ConsoleDeploymentIT {
             askToMoveToB();
             browser.click("dialog button.primary");
 
-            browser.awaitText(".notice.good", "b is primary, epoch");
+            browser.awaitText(".notice", "The lease went to b.");
         }
     }
 
@@ -86,11 +86,11 @@ final class ConsoleDeploymentIT {
         browser.awaitText("#stale", "data of n0 only");
         browser.awaitPrimary("a");
         browser.click("dialog button.primary");
-        browser.awaitText("dialog .trouble", "leader");
+        browser.awaitText("dialog .trouble", "Confirm again");
         browser.press("\uE00C");
         browser.awaitThat("!document.querySelector('dialog')");
         browser.click("[data-action='make b']");
-        browser.awaitText("#effect", "There is no preview");
+        browser.awaitText("#effect", "There is no preview: no quorum");
         assertThat(browser.holds("document.querySelector('dialog button.primary').disabled"))
                 .isTrue();
 
@@ -101,7 +101,7 @@ final class ConsoleDeploymentIT {
         confirmUntilAccepted();
         checkIn("a", "{\"release\": true}");
         checkIn("b", "{}");
-        browser.awaitText(".notice.good", "b is primary, epoch");
+        browser.awaitText(".notice", "The lease went to b.");
     }
 
     /** Tries until the port is open. */

@@ -145,6 +145,9 @@ final class ConsoleEventsIT {
         browser.click(".latest li[data-key*=SILENT][data-key$=app-04] summary");
         browser.click(".latest a[href*='host=app-04'][href*='cause=silent']");
         browser.awaitText("#summary", "12 events");
+        assertThat(browser.text(".changes time"))
+                .as("start and end of the outage")
+                .contains(" to ");
 
         browser.click(".changes a[href^='#/pools/s-7?']");
         browser.awaitText(".overlay .gap", "outage");
@@ -216,7 +219,7 @@ final class ConsoleEventsIT {
 
         browser.awaitText(".job-table", "failed on db-2 · 4.2s · exit status 3");
         assertThat(browser.text(".job-table"))
-                .contains("backup", "0 3 * * *", "Europe/Berlin", "ok on db-1 · 1m 1s")
+                .contains("backup", "0 3 * * *", "Europe/Berlin", "ok on db-1 · 1m 1s", "recovered with the run of")
                 .contains("manage.py backup", "/etc/cron.d/shop:4", "OSError: <b>disk</b> is full")
                 .doesNotContain("Traceback?");
         assertThat(browser.text("tr[data-key='nightly backup'] .badge")).isEqualTo("failed earlier");
@@ -246,7 +249,7 @@ final class ConsoleEventsIT {
         browser.awaitText(".changes", "job backup was resumed by the console from 127.0.0.1: done");
         confirm("run", "catch up");
         browser.awaitText(".job-table", "run requested");
-        browser.awaitText("#job-notice", "A run was requested");
+        browser.awaitText(".notice", "You requested a run of the job manage.py backup of nightly.");
     }
 
     @Test
@@ -266,6 +269,7 @@ final class ConsoleEventsIT {
         try {
             open("#/jobs");
 
+            browser.awaitText("tr[data-key='vacant sweep'] [data-label='Next run']", "no primary");
             browser.click("[data-action='run job vacant sweep']");
 
             browser.awaitText("#effect", "No run would start, because vacant has no primary.");
@@ -275,6 +279,53 @@ final class ConsoleEventsIT {
             browser.go("about:blank");
             node.rest().send("DELETE", "/v1/pools/vacant", "");
         }
+    }
+
+    @Test
+    void aStoppedRunSaysSoAfterALaterOneHasFailed() throws Exception {
+        long stopped = Instant.now().getEpochSecond() - 600;
+        long failed = stopped + 60;
+        String report = """
+                {"labels": {"coordinator/jobs": "sync|0 3 * * *|UTC"},
+                 "jobReport": {"incidents": [{"job": "sync", "kind": "JOB_INCIDENT_KIND_STOPPED", "due": "%s"},
+                                             {"job": "sync", "kind": "JOB_INCIDENT_KIND_FAILED", "due": "%s"}]}}""".formatted(Instant.ofEpochSecond(stopped), Instant.ofEpochSecond(failed));
+        String record = """
+                {"next": 4000000000, "due": %2$d, "result": "failed", \
+                "runs": [[%2$d, %2$d, "db-5", 0, "failed", 1000, 1], [%1$d, %1$d, "db-4", 0, "failed", 1000, 143]]}""".formatted(stopped, failed);
+        try {
+            checkIn("sync", "db-5", report);
+            node.rest()
+                    .send(
+                            "POST",
+                            "/v1/pools/sync:updateCheckpoints",
+                            "{\"values\": {\"job/sync\": %s}}".formatted(Browser.quoted(record)));
+            open("#/jobs?q=sync");
+
+            browser.click(".job-table summary");
+
+            browser.awaitText(".job-table details", "was stopped by an operator on db-4");
+            assertThat(browser.text(".job-table details")).contains("failed on db-5");
+        } finally {
+            browser.go("about:blank");
+            node.rest().send("POST", "/v1/pools/sync/instances/db-5:leave", "{}");
+            node.rest().send("DELETE", "/v1/pools/sync", "");
+        }
+    }
+
+    @Test
+    void aRangeThatEndsBeforeItsStartDoesNotStayInItsField() throws Exception {
+        open("#/events?since=1700000000000&until=1700003600000");
+        browser.awaitText("#results", "Nothing in this range matches.");
+
+        assertThat(browser.run("""
+                const end = document.querySelectorAll('.range input')[1];
+                const before = end.value;
+                end.focus();
+                end.value = '2020-01-01T00:00';
+                end.dispatchEvent(new Event('change'));
+                const message = end.validationMessage;
+                end.blur();
+                return end.value === before ? message : end.value;""").getAsString()).contains("must end after it");
     }
 
     @Test

@@ -138,7 +138,7 @@ final class ConsoleFailoverIT {
             return browser.holds("!document.querySelector('dialog[open]') || " + Browser.isPrimary("d"));
         });
         if (browser.holds("!document.querySelector('dialog[open]')")) {
-            browser.awaitText(".notice", "d is primary, epoch");
+            browser.awaitText(".notice", "The lease went to d.");
         }
     }
 

@@ -125,7 +125,14 @@ final class ConsoleIT {
 
         browser.click("#next");
 
-        browser.awaitThat(inOrder() + ".join() === 'paged-150'");
+        browser.awaitThat(inOrder() + ".join() === 'paged-150' && scrollY === 0");
+
+        // The link back to the list, and so its address, has the search and the page.
+        browser.click("#pools tbody a");
+        browser.click("a.up");
+        browser.awaitText("#summary", "51–51 of 51 pools");
+        browser.click("#previous");
+        browser.awaitText("#summary", "1–50 of 51 pools");
 
         // Until a search has ended, the first pools by name are shown.
         browser.goWith(SEARCH_NEVER_ENDS, node.url() + "/#/pools");
@@ -149,6 +156,20 @@ final class ConsoleIT {
         browser.click(".latest li[data-key*=START]:first-child summary");
         browser.awaitText(".latest li", "moving");
         browser.awaitText(".latest li", "a is primary");
+    }
+
+    @Test
+    void overviewShowsTheExitStatusOfAProgramThatKeepsCrashing() throws Exception {
+        checkIn("crashing", "a", """
+                {"jobReport": {"problems": [
+                  {"kind": "HOST_PROBLEM_KIND_PART_DOWN", "text": "the program keeps crashing, and has last exited with 1"}]}}""");
+
+        browser.press("o");
+
+        browser.awaitText(".attention .findings", "has last exited with 1");
+        browser.go("about:blank");
+        node.rest().send("POST", "/v1/pools/crashing/instances/a:leave", "{}");
+        node.rest().send("DELETE", "/v1/pools/crashing", "");
     }
 
     @Test
@@ -218,6 +239,16 @@ final class ConsoleIT {
         browser.go("about:blank");
         node.rest().send("POST", "/v1/pools/counting/instances/a:leave", "{}");
         node.rest().send("DELETE", "/v1/pools/counting", "");
+    }
+
+    @Test
+    void aReadOnlyConsoleSaysWhyItHasNoButtons() throws Exception {
+        browser.goWith("""
+                new MutationObserver(() => { document.documentElement.dataset.actions = 'off'; })
+                  .observe(document, { childList: true });""", node.url() + "/#/pools/accounts");
+
+        browser.awaitText("#no-actions", "http.console");
+        assertThat(browser.holds("document.querySelector('[data-action]')")).isFalse();
     }
 
     @Test

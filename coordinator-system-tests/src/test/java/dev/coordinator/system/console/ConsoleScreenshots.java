@@ -97,7 +97,7 @@ final class ConsoleScreenshots {
         save("switchover", "light", 1280, 800, 1);
         save("switchover", "dark", 390, 844, 1);
         browser.click("dialog button.primary");
-        browser.awaitText(".notice", "is primary, epoch");
+        browser.awaitText(".notice", "The lease went to");
         browser.click(".notice button");
         String primary = browser.text(".headline strong");
         awaitPrimaryFor(10);
