@@ -186,7 +186,7 @@ public final class ApiServer {
         WatchManager watches = new WatchManager(changes.hub(), queries, meter, required, time);
         PeerStatusTracker peers = nodes.peerStatusTracker();
         PoolScanner scanner = new PoolScanner(state.stateReader(), time);
-        moves = new MoveEndpoint(commands, scanner, authInterceptor, peers::links, time);
+        moves = new MoveEndpoint(commands, scanner, changes.handovers(), authInterceptor, peers::links, time);
         Stream<ServerServiceDefinition> forOperators = Stream.of(
                 new PoolEndpoint(queries, commands, watches, required, time).bind(calls),
                 new PoolOperationEndpoint(commands).bind(calls),

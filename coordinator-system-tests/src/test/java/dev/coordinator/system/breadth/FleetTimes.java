@@ -1,5 +1,6 @@
 package dev.coordinator.system.breadth;
 
+import com.google.common.base.Splitter;
 import static dev.coordinator.system.breadth.BreadthTable.count;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,9 +30,9 @@ record FleetTimes(BreadthTable table, DrawnInputs inputs) {
     void measure(Path folder) throws Exception {
         CLIENT_LOG.setLevel(Level.WARNING);
         try (ClusterFixture cluster = ClusterFixture.withSteadyLeader(folder)) {
-            measure(cluster, "small", 12);
-            measure(cluster, "large", 1_000);
-            measure(cluster, "huge", 10_000);
+            for (String size : Splitter.on(',').split(System.getProperty("breadth.pools", "12,1000,10000"))) {
+                measure(cluster, "of-" + size + "-pools", Integer.parseInt(size));
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.move;
 
+import dev.coordinator.server.api.query.HandoverSignals;
 import com.google.rpc.Code;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.Change;
@@ -180,10 +181,19 @@ final class MoveAccess {
                 || error.status().getCode() == Code.RESOURCE_EXHAUSTED_VALUE;
     }
 
+    HandoverSignals handovers() {
+        return node.handovers;
+    }
+
     void sleep(Duration pause) {
+        await(new Semaphore(0), pause);
+    }
+
+    /** Waits for a signal, but no longer than this. */
+    void await(Semaphore signal, Duration limit) {
         requireRunning();
         try {
-            time().sleep(pause);
+            var _ = time().await(limit, signal::tryAcquire);
         } catch (InterruptedException _) {
             throw new ApiException(ApiErrors.nodeStopping());
         }

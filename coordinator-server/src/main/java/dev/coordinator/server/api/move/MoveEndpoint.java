@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.move;
 
+import dev.coordinator.server.api.query.HandoverSignals;
 import dev.coordinator.server.api.access.AuthInterceptor;
 import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.CommandDispatcher;
@@ -27,6 +28,7 @@ public final class MoveEndpoint {
     final QueryExecutor queries;
     final CommandDispatcher commands;
     final PoolScanner scanner;
+    final HandoverSignals handovers;
     final AuthInterceptor auth;
     final Supplier<LinkMatrix> links;
     final Time time;
@@ -39,13 +41,14 @@ public final class MoveEndpoint {
 
     public MoveEndpoint(
             CommandDispatcher commands,
-            PoolScanner scanner,
+            PoolScanner scanner, HandoverSignals handovers,
             AuthInterceptor auth,
             Supplier<LinkMatrix> links,
             Time time) {
         this.queries = commands.queries();
         this.commands = commands;
         this.scanner = scanner;
+        this.handovers = handovers;
         this.auth = auth;
         this.links = links;
         this.time = time;

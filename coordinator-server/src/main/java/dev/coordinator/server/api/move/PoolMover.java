@@ -1,5 +1,7 @@
 package dev.coordinator.server.api.move;
 
+import java.util.concurrent.Semaphore;
+import dev.coordinator.lease.PoolName;
 import com.google.common.collect.Comparators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.coordinator.common.work.ReportedWork;
@@ -43,10 +45,7 @@ final class PoolMover {
     /** Of commands that have failed, or that have not brought the pool closer to the goal. */
     private static final int MAX_SETBACKS = 10;
 
-    /** An idle primary hands over within a few commits. */
-    private static final Duration FASTEST_POLL = Duration.ofMillis(20);
-
-    private static final Duration SLOWEST_POLL = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofSeconds(1);
 
     private final PoolMove plan;
     private final MoveGoal goal;
@@ -56,6 +55,7 @@ final class PoolMover {
     private final Consumer<PoolMove> progress;
     private final Set<String> instances = new LinkedHashSet<>();
     private final List<String> notes = new ArrayList<>();
+    private final Semaphore handoverEnded = new Semaphore(0);
     private boolean hasSwitched;
     private String newPrimary = "";
     private int setbacks;
@@ -97,6 +97,8 @@ final class PoolMover {
 
     /** Returns the result; empty if the pool needs a new plan. */
     Optional<PoolMove> run() {
+        PoolName name = new PoolName(plan.getPool());
+        access.handovers().add(name, handoverEnded);
         try {
             reachGoal();
             return Optional.of(result(MoveState.MOVE_STATE_DONE));
@@ -106,6 +108,8 @@ final class PoolMover {
             }
             notes.add(stop.getMessage() + (stop.isOutdated ? ". " + PLAN_AGAIN : ""));
             return Optional.of(result(MoveState.MOVE_STATE_LEFT));
+        } finally {
+            access.handovers().remove(name, handoverEnded);
         }
     }
 
@@ -138,6 +142,9 @@ final class PoolMover {
             }
             requireAsPlanned(now);
             perform(next.get(), now.pool());
+            if (next.get().getInstanceIdsCount() > 0 && instances.containsAll(next.get().getInstanceIdsList())) {
+                return; // The cordons come last, and the next plan checks the result.
+            }
         }
     }
 
@@ -163,14 +170,13 @@ final class PoolMover {
                     > settings.getDrainTimeoutMs() + 3 * settings.getLeaseTtlMs()) {
                 throw failed("its handover has not ended. To see why: coordctl explain " + plan.getPool());
             }
-            now = readAgain(beganNanos);
+            now = readAgain();
         }
         return now;
     }
 
-    private PoolReading readAgain(long beganNanos) {
-        Duration half = access.time().since(beganNanos).dividedBy(2);
-        access.sleep(Comparators.min(Comparators.max(half, FASTEST_POLL), SLOWEST_POLL));
+    private PoolReading readAgain() {
+        access.await(handoverEnded, POLL);
         return read();
     }
 
@@ -197,11 +203,10 @@ final class PoolMover {
             return granted;
         }
         long epoch = granted.pool().getPrimary().getEpoch();
-        long beganNanos = access.time().nanoTime();
         StartWatch start = new StartWatch(newPrimary, access.time());
         PoolReading now = granted;
         while (!start.see(workOf(now, newPrimary).sightingIn(now.pool(), epoch))) {
-            now = readAgain(beganNanos);
+            now = readAgain();
         }
         if (!start.isSuccess()) {
             throw failed("its lease was handed over. " + start.text());
@@ -261,6 +266,9 @@ final class PoolMover {
             if (!step.getWarning().isEmpty() && !notes.contains(step.getWarning())) {
                 notes.add(step.getWarning());
             }
+            if (hasSwitched) {
+                access.await(handoverEnded, POLL);
+            }
         }
     }
 
@@ -298,7 +306,7 @@ final class PoolMover {
         error.ifPresent(failure -> {
             countSetback(failure.status().getMessage());
             if (MoveAccess.mayPass(failure)) {
-                access.sleep(SLOWEST_POLL);
+                access.sleep(POLL);
             }
         });
         return error.isEmpty();

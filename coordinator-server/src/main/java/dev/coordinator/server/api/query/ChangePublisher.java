@@ -25,6 +25,7 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
     private final Time time;
     private final NudgeDispatcher nudges = new NudgeDispatcher();
     private final LongPolls longPolls = new LongPolls();
+    private final HandoverSignals handovers = new HandoverSignals();
     private final ActivityLog activity = new ActivityLog();
 
     private ChangePublisher(WatchHub hub, Time time) {
@@ -59,6 +60,7 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
         nudges.publish(logIndex, changes);
         activity.record(logIndex, changes, time.millis());
         hub.applied(logIndex, changes);
+        changes.forEach(handovers::applied);
         changes.forEach(change -> longPolls.poolChanged(toPoolChange(logIndex, change)));
     }
 
@@ -90,6 +92,10 @@ public final class ChangePublisher implements ChangeListener, AutoCloseable {
 
     public ActivityLog activity() {
         return activity;
+    }
+
+    public HandoverSignals handovers() {
+        return handovers;
     }
 
     public LongPolls longPolls() {
