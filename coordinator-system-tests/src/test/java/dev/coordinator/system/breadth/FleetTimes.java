@@ -1,10 +1,10 @@
 package dev.coordinator.system.breadth;
 
-import com.google.common.base.Splitter;
 import static dev.coordinator.system.breadth.BreadthTable.count;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.coordinator.client.Coordinator;

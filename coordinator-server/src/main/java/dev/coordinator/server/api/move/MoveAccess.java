@@ -1,6 +1,5 @@
 package dev.coordinator.server.api.move;
 
-import dev.coordinator.server.api.query.HandoverSignals;
 import com.google.rpc.Code;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.Change;
@@ -17,6 +16,7 @@ import dev.coordinator.server.api.call.ApiException;
 import dev.coordinator.server.api.call.Caller;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.call.ReplicationErrors.RetryAdvice;
+import dev.coordinator.server.api.query.HandoverSignals;
 import dev.coordinator.server.api.query.PoolScanner;
 import dev.coordinator.server.api.query.PoolScanner.PoolVisitor;
 import dev.coordinator.server.auth.Permission;

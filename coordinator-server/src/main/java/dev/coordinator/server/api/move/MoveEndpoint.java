@@ -1,10 +1,10 @@
 package dev.coordinator.server.api.move;
 
-import dev.coordinator.server.api.query.HandoverSignals;
 import dev.coordinator.server.api.access.AuthInterceptor;
 import dev.coordinator.server.api.call.BlockingCalls;
 import dev.coordinator.server.api.call.CommandDispatcher;
 import dev.coordinator.server.api.call.QueryExecutor;
+import dev.coordinator.server.api.query.HandoverSignals;
 import dev.coordinator.server.api.query.PoolScanner;
 import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.time.Time;
@@ -41,7 +41,8 @@ public final class MoveEndpoint {
 
     public MoveEndpoint(
             CommandDispatcher commands,
-            PoolScanner scanner, HandoverSignals handovers,
+            PoolScanner scanner,
+            HandoverSignals handovers,
             AuthInterceptor auth,
             Supplier<LinkMatrix> links,
             Time time) {

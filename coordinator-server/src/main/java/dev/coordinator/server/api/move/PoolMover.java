@@ -1,8 +1,5 @@
 package dev.coordinator.server.api.move;
 
-import java.util.concurrent.Semaphore;
-import dev.coordinator.lease.PoolName;
-import com.google.common.collect.Comparators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.common.work.StartWatch;
@@ -11,6 +8,7 @@ import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.api.call.ApiException;
 import dev.coordinator.server.api.jobstatus.JobTiming;
 import dev.coordinator.server.api.move.MoveAccess.PoolReading;
@@ -29,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -142,7 +141,8 @@ final class PoolMover {
             }
             requireAsPlanned(now);
             perform(next.get(), now.pool());
-            if (next.get().getInstanceIdsCount() > 0 && instances.containsAll(next.get().getInstanceIdsList())) {
+            if (next.get().getInstanceIdsCount() > 0
+                    && instances.containsAll(next.get().getInstanceIdsList())) {
                 return; // The cordons come last, and the next plan checks the result.
             }
         }
