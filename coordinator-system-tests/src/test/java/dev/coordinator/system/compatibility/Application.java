@@ -28,7 +28,7 @@ public final class Application implements AutoCloseable {
         KIT("coordinator-system-tests/src/test/applications/KitApplication.java", "KitApplication"),
         SPRING(".ci/applications/spring/Application.java", "application.Application"),
         SPRING_CRON(
-                "coordinator-system-tests/src/test/applications/CronApplication.java", "application.CronApplication");
+                "coordinator-system-tests/src/test/programs/cron/CronApplication.java", "application.CronApplication");
 
         private final String file;
         private final String mainClass;
