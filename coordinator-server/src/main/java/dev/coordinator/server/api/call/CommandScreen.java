@@ -75,9 +75,9 @@ public final class CommandScreen {
             log.submit(caller.quotaKey(), command, urgency, callback);
             return;
         }
-        record Check(RulesVersion version, Optional<CommandResult.Rejected> rejection) {}
+        record ScreenedState(RulesVersion version, Optional<CommandResult.Rejected> rejection) {}
         reader.readLinearizable(
-                machine -> new Check(machine.rules(), machine.rejectionOf(command)),
+                machine -> new ScreenedState(machine.rules(), machine.rejectionOf(command)),
                 ReadCallback.of(
                         (logIndex, check) -> {
                             rules.committed(check.version());
