@@ -190,7 +190,9 @@ final class RandomWalk {
     private Command operate() {
         Optional<Precondition> precondition = entries > rulesAreRaisedAt && entries % 4 == 0
                 ? Optional.of(new Precondition(
-                        anyEpoch().orElseThrow(), Optional.of(anyInstance().value())))
+                        anyEpoch().orElseThrow(),
+                        Optional.of(anyInstance().value()),
+                        entries % 8 == 0 ? OptionalLong.of(0) : OptionalLong.empty()))
                 : Optional.empty();
         return new Command.Operate(pool(), operation(), OPERATOR, precondition);
     }

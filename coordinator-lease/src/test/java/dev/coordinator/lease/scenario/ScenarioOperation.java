@@ -63,7 +63,8 @@ final class ScenarioOperation {
         long epoch = tokenReader.number("an epoch");
         return Optional.of(new Precondition(
                 epoch,
-                tokenReader.accept("then") ? Optional.of(instance(tokenReader).value()) : Optional.empty()));
+                tokenReader.accept("then") ? Optional.of(instance(tokenReader).value()) : Optional.empty(),
+                tokenReader.accept("and", "no", "action") ? OptionalLong.of(0) : OptionalLong.empty()));
     }
 
     private static Optional<PolicyChange> policyChange(TokenReader tokenReader) {
