@@ -10,6 +10,7 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -25,8 +26,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -279,7 +278,7 @@ final class StopTest {
 
     /** The test's {@code cat} ends when its input is closed. */
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @FullTier("starts a program")
     void leaseIsHeldUntilTheProcessOfABeanHasEnded() {
         CompletableFuture<Process> started = new CompletableFuture<>();
         Runnable start = () -> started.complete(launch("cat"));
@@ -301,7 +300,7 @@ final class StopTest {
 
     /** The shell starts its worker at the first line of its input, which is after the bean's start. */
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @FullTier("starts a program")
     void leaseIsHeldForTheWorkerOfAScriptThatTheBeanHasEnded() {
         CompletableFuture<Process> script = new CompletableFuture<>();
         Runnable start = () -> script.complete(launch("sh", "-c", "read line; sleep 120 & wait"));
@@ -326,7 +325,7 @@ final class StopTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @FullTier("starts a program")
     void processFromTheCreationOfALazyBeanDoesNotHoldTheLease() {
         CompletableFuture<Process> helper = new CompletableFuture<>();
         Supplier<PrimaryLifecycle> creation = () -> {

@@ -110,7 +110,7 @@ final class PrimaryMove {
         Outlook outlook = request.send(cluster, before);
         warnings(before, workOf(outlook.getSuccessor())).forEach(context::printError);
         if (options.shouldWait()) {
-            return follow(cursor, new MoveProgress(before, outlook, options.to()), expected(outlook));
+            return follow(cursor, new HandoverProgress(before, outlook, options.to()), expected(outlook));
         }
         context.printNotice("To see the result: coordctl history " + pool);
         return ExitStatus.OK;
@@ -137,7 +137,7 @@ final class PrimaryMove {
         return Duration.ofMillis(untilFree + 2 * settings.getLeaseTtlMs());
     }
 
-    private ExitStatus follow(String cursor, MoveProgress progress, Duration expected) {
+    private ExitStatus follow(String cursor, HandoverProgress progress, Duration expected) {
         CancellationSignal cancellation = new CancellationSignal(context.time());
         AtomicBoolean isInterrupted = new AtomicBoolean();
         context.onInterrupt(() -> {
@@ -187,7 +187,7 @@ final class PrimaryMove {
         }
     }
 
-    private ExitStatus awaitStart(MoveProgress progress, BooleanSupplier isInterrupted) {
+    private ExitStatus awaitStart(HandoverProgress progress, BooleanSupplier isInterrupted) {
         StartVerdict verdict = new ServiceStartWait(
                         progress.primary(), context.time(), isInterrupted, context::printNotice)
                 .await(cluster, pool, progress.epoch());
@@ -213,7 +213,7 @@ final class PrimaryMove {
         }
     }
 
-    private void printContinuationHint(MoveProgress progress) {
+    private void printContinuationHint(HandoverProgress progress) {
         context.printNotice("coordctl: The operation continues. To see the result: coordctl history " + pool
                 + (progress.hasVacated() ? "" : "; to cancel it: coordctl call-off " + pool));
     }
@@ -266,7 +266,7 @@ final class PrimaryMove {
     }
 
     /** Progress of a move, derived from the messages of a watch. */
-    static final class MoveProgress {
+    static final class HandoverProgress {
 
         private final Pool before;
         private final long fromLogIndex;
@@ -281,7 +281,7 @@ final class PrimaryMove {
          * @param outlook the response to the request
          * @param wanted the requested new primary; empty for the best candidate
          */
-        MoveProgress(Pool before, Outlook outlook, String wanted) {
+        HandoverProgress(Pool before, Outlook outlook, String wanted) {
             this.before = before;
             this.fromLogIndex = outlook.getLogIndex();
             this.announced = wanted.isEmpty() ? outlook.getSuccessor() : wanted;
@@ -309,7 +309,7 @@ final class PrimaryMove {
         }
 
         boolean isDone() {
-            return heldPool.isPresent() || last.map(MoveProgress::isFinal).orElse(false);
+            return heldPool.isPresent() || last.map(HandoverProgress::isFinal).orElse(false);
         }
 
         /** False if the requested instance was lost before it could take over, and the next one became primary. */

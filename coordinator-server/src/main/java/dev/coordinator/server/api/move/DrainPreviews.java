@@ -27,7 +27,7 @@ public record DrainPreviews(QueryExecutor queries, PoolScanner scanner, Time tim
 
     public PreviewDrainResponse preview(PreviewDrainRequest request) {
         validate(request);
-        Page page = new Page(request);
+        PreviewPage page = new PreviewPage(request);
         if (request.getPool().isEmpty()) {
             queries.catchUp(ReadConsistency.LINEARIZABLE);
             scanner.scanAndWait(page.census, queries);
@@ -72,7 +72,7 @@ public record DrainPreviews(QueryExecutor queries, PoolScanner scanner, Time tim
     }
 
     /** One response. The pools of earlier pages are planned too, because their successors count. */
-    private final class Page {
+    private final class PreviewPage {
 
         private final PreviewDrainRequest request;
         private final boolean isDrain;
@@ -82,7 +82,7 @@ public record DrainPreviews(QueryExecutor queries, PoolScanner scanner, Time tim
         private int steps;
         private int skipped;
 
-        Page(PreviewDrainRequest request) {
+        PreviewPage(PreviewDrainRequest request) {
             this.request = request;
             this.isDrain = request.getToSite().isEmpty();
             this.census = new FleetCensus(LabelFilter.parse(request.getLabel()).key(), "");
