@@ -90,6 +90,7 @@ class CheckpointTest {
                         .setRequestedBy("alice@laptop")
                         .setComment("again")
                         .setEpoch(Samples.HELD.getPrimary().getEpoch())
+                        .setLastAction(Samples.HELD.getLastAction())
                         .build());
     }
 

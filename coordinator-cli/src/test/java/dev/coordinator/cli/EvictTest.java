@@ -71,6 +71,7 @@ class EvictTest {
                         .setComment("nobody's")
                         .setEpoch(Samples.HELD.getPrimary().getEpoch())
                         .setSuccessor("")
+                        .setLastAction(Samples.HELD.getLastAction())
                         .build());
     }
 

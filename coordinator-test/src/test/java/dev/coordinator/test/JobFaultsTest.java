@@ -20,7 +20,6 @@ import dev.coordinator.lease.JobRoom;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.testing.JobLedger;
 import dev.coordinator.testing.SearchDepth;
-import dev.coordinator.v1.JobIncidentKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -302,9 +301,7 @@ final class JobFaultsTest {
             if (isDone) {
                 ledger.done(run.due());
             }
-            Optional<JobIncidentKind> incident =
-                    isDone ? Optional.empty() : Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED);
-            run.record(new RunEnd(incident, OptionalInt.of(isDone ? 0 : 143), "", false));
+            run.record(isDone ? RunEnd.exited(0, "", false) : RunEnd.cutOff(run, OptionalInt.of(143), ""));
             run.end();
         }
     }

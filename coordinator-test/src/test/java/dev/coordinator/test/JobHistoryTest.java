@@ -10,7 +10,6 @@ import dev.coordinator.client.internal.job.ProgramRun;
 import dev.coordinator.client.internal.job.RunEnd;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.lease.Operation;
-import dev.coordinator.v1.JobIncidentKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -86,9 +85,8 @@ final class JobHistoryTest {
 
     @Test
     void runThatWasCutOffKeepsItsExitStatusAndIsStillReported() {
-        end(
-                nextRun(),
-                new RunEnd(Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED), OptionalInt.of(143), "", false));
+        ProgramRun run = nextRun();
+        end(run, RunEnd.cutOff(run, OptionalInt.of(143), ""));
 
         assertThat(record()).containsPattern("\"interrupted\",\\d+,143]").contains("\"interrupted\":1");
     }
@@ -163,9 +161,7 @@ final class JobHistoryTest {
     }
 
     private static RunEnd exit(int status, boolean blamesHost) {
-        Optional<JobIncidentKind> incident =
-                status == 0 ? Optional.empty() : Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_FAILED);
-        return new RunEnd(incident, OptionalInt.of(status), "", blamesHost);
+        return RunEnd.exited(status, "", blamesHost);
     }
 
     private void end(ProgramRun run, int status) {

@@ -151,15 +151,11 @@ final class ActiveRun {
     private void recordExit(GuardedProcess process, boolean blamesHost) {
         int status = process.exitStatus();
         (status == 0 ? reporter : alerts).accept("The run for " + run.due() + " exited with " + status + ".");
-        run.record(new RunEnd(
-                status == 0 ? Optional.empty() : Optional.of(JOB_INCIDENT_KIND_FAILED),
-                OptionalInt.of(status),
-                errorsOf(process.startFailure()),
-                blamesHost));
+        run.record(RunEnd.exited(status, errorsOf(process.startFailure()), blamesHost));
     }
 
     private RunEnd cutOff(OptionalInt status) {
-        return new RunEnd(Optional.of(cutOffCause()), status, errorsOf(Optional.empty()), false);
+        return RunEnd.cutOff(run, status, errorsOf(Optional.empty()));
     }
 
     private JobIncidentKind cutOffCause() {

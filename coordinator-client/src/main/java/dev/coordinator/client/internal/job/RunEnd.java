@@ -12,4 +12,18 @@ import java.util.OptionalInt;
  * @param blamesInstance whether it has probably failed only on this instance, which then gives way without further failures
  */
 public record RunEnd(
-        Optional<JobIncidentKind> incident, OptionalInt exitStatus, String errorOutput, boolean blamesInstance) {}
+        Optional<JobIncidentKind> incident, OptionalInt exitStatus, String errorOutput, boolean blamesInstance) {
+
+    /** Returns the end of a program that has exited by itself. */
+    public static RunEnd exited(int status, String errorOutput, boolean blamesInstance) {
+        Optional<JobIncidentKind> incident =
+                status == 0 ? Optional.empty() : Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_FAILED);
+        return new RunEnd(incident, OptionalInt.of(status), errorOutput, blamesInstance);
+    }
+
+    /** Returns the end of a program that was stopped. Unless the scheduler has asked for that, it counts as interrupted. */
+    public static RunEnd cutOff(ProgramRun run, OptionalInt status, String errorOutput) {
+        JobIncidentKind cause = run.interruption().getNow(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED);
+        return new RunEnd(Optional.of(cause), status, errorOutput, false);
+    }
+}
