@@ -71,7 +71,7 @@ final class CronFaultsIT {
         assumeTrue(Files.exists(Path.of("/proc/uptime")), "it runs on Linux");
         cluster = new ClusterFixture(folder, 1);
         Files.createFile(cluster.file("events"));
-        longWork = new LongWork(cluster);
+        longWork = new LongWork(cluster, PREFIX);
     }
 
     @AfterEach

@@ -48,11 +48,13 @@ final class LongWork {
     /** The runs of an event: those that were due in this range. */
     private record ReportedRuns(String job, Instant first, Instant last) {}
 
+    private final String pool;
     private final Path work;
     private final Path daemons;
     private final Set<ReportedRuns> reported = new HashSet<>();
 
-    LongWork(ClusterFixture cluster) throws IOException {
+    LongWork(ClusterFixture cluster, String pool) throws IOException {
+        this.pool = pool;
         this.work = Files.createFile(cluster.file("work"));
         this.daemons = Files.createDirectory(cluster.file("daemons"));
     }
@@ -82,9 +84,9 @@ final class LongWork {
                         && !daemonIds().isEmpty());
     }
 
-    /** A pool keeps only its latest events, so they are taken from the history of the cluster. */
+    /** A pool keeps only its latest events, so call it after each fault. */
     void collectReports(Cli cli) {
-        for (JsonElement element : cli.json("history", "--since=1h").getAsJsonArray("changes")) {
+        for (JsonElement element : cli.json("history", pool).getAsJsonArray("changes")) {
             JsonObject change = element.getAsJsonObject();
             if (change.get("kind").getAsString().equals("CHANGE_KIND_JOB_INTERRUPTED")) {
                 JsonObject runs = change.getAsJsonObject("job");
