@@ -288,7 +288,8 @@ final class JobTerm {
             JobStart start = new JobStart(state.job(), epoch, due, context);
             state.started(start, plan.undo());
             // The confirmation has brought each pause that was committed before the start.
-            if (isPaused(state) && !plan.wasPaused()) {
+            boolean isNewlyPaused = isPaused(state) && !plan.wasPaused();
+            if (isNewlyPaused || state.job().definition().isConfirmedTooLate(now - due)) {
                 start.cancel();
             } else {
                 start.submit();

@@ -72,6 +72,11 @@ public record JobDefinition(
         return new JobDefinition(name, schedule, inTerm, repeatsInterrupted, scheduleText);
     }
 
+    /** Whether a start must be taken back if the cluster confirms it so many seconds after its due time. */
+    public boolean isConfirmedTooLate(long seconds) {
+        return catchUp.equals(OWN_TERM_ONLY) && seconds > LATEST_START_IN_OWN_TERM_SECONDS;
+    }
+
     private static Duration checkSeconds(String what, Duration time) {
         if (time.compareTo(MIN_CATCH_UP) < 0 || time.compareTo(MAX_CATCH_UP) > 0 || time.toNanosPart() != 0) {
             throw new IllegalArgumentException("the " + what + " must be whole seconds, from 1 s to 365 days, not "
