@@ -1,7 +1,6 @@
 package dev.coordinator.host.run;
 
 import static dev.coordinator.v1.JobIncidentKind.JOB_INCIDENT_KIND_FAILED;
-import static dev.coordinator.v1.JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED;
 
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
@@ -13,7 +12,6 @@ import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.cron.JobSpec;
 import dev.coordinator.host.guard.GuardedProcess;
 import dev.coordinator.host.guard.ProcessSpec;
-import dev.coordinator.v1.JobIncidentKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -158,12 +156,8 @@ final class ActiveRun {
         return RunEnd.cutOff(run, status, errorsOf(Optional.empty()));
     }
 
-    private JobIncidentKind cutOffCause() {
-        return run.interruption().getNow(JOB_INCIDENT_KIND_INTERRUPTED);
-    }
-
     private String describeCutOff() {
-        return switch (cutOffCause()) {
+        return switch (run.causeOfStop()) {
             case JOB_INCIDENT_KIND_STOPPED -> "was stopped by an operator";
             case JOB_INCIDENT_KIND_TIMED_OUT ->
                 "was stopped at its time limit of "

@@ -26,6 +26,11 @@ public interface ProgramRun {
     /** Completes when its processes must stop, with the cause. That happens on the event loop, which must not wait. */
     CompletableFuture<JobIncidentKind> interruption();
 
+    /** Why its processes were stopped. Unless the scheduler has asked for that, it counts as interrupted. */
+    default JobIncidentKind causeOfStop() {
+        return interruption().getNow(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED);
+    }
+
     /** Takes the start back, because nothing has run. This primary or the next one starts it again. */
     void cancel();
 

@@ -14,16 +14,15 @@ import java.util.OptionalInt;
 public record RunEnd(
         Optional<JobIncidentKind> incident, OptionalInt exitStatus, String errorOutput, boolean blamesInstance) {
 
-    /** Returns the end of a program that has exited by itself. */
+    /** Returns the end of a program that has exited without being stopped. */
     public static RunEnd exited(int status, String errorOutput, boolean blamesInstance) {
         Optional<JobIncidentKind> incident =
                 status == 0 ? Optional.empty() : Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_FAILED);
         return new RunEnd(incident, OptionalInt.of(status), errorOutput, blamesInstance);
     }
 
-    /** Returns the end of a program that was stopped. Unless the scheduler has asked for that, it counts as interrupted. */
+    /** Returns the end of a program that was stopped. */
     public static RunEnd cutOff(ProgramRun run, OptionalInt status, String errorOutput) {
-        JobIncidentKind cause = run.interruption().getNow(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED);
-        return new RunEnd(Optional.of(cause), status, errorOutput, false);
+        return new RunEnd(Optional.of(run.causeOfStop()), status, errorOutput, false);
     }
 }
