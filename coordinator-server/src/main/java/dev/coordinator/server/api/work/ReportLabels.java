@@ -2,6 +2,7 @@ package dev.coordinator.server.api.work;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
+import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.v1.HostImage;
 import dev.coordinator.v1.HostReport;
@@ -22,7 +23,6 @@ public final class ReportLabels {
 
     private static final String INSTALLED = "coordinator/installed";
     private static final String STARTED_EPOCH = "coordinator/started-epoch";
-    private static final String JOB_FILE = "coordinator/job-file";
     private static final String STILL_STARTING = "coordinator/still-starting";
     private static final String MEMBERS = "coordinator/members";
     private static final String FLOATING_IPS = "coordinator/floating-ips";
@@ -36,7 +36,7 @@ public final class ReportLabels {
     /** The number of the {@link WorkKind}. Hosts of 2.0.0 don't send it. */
     private static final String KIND = "coordinator/kind";
 
-    /** Not {@link #JOB_FILE}, because a host of 2.0.0 names its jobs as a primary with that label does. */
+    /** Not {@link JobLabels#FILE}, because a host of 2.0.0 names its jobs as a primary with that label does. */
     private static final String CRONTAB = "coordinator/crontab";
 
     private static final Splitter WORDS = Splitter.on(' ').omitEmptyStrings();
@@ -59,7 +59,7 @@ public final class ReportLabels {
                 .setOutsideGate(label.apply(OUTSIDE_GATE))
                 .addAllUndeclared(WORDS.split(label.apply(UNDECLARED)))
                 .setFailedHook(label.apply(HOOK_FAILED))
-                .setCrontab(attributes.labels().getOrDefault(CRONTAB, label.apply(JOB_FILE)));
+                .setCrontab(attributes.labels().getOrDefault(CRONTAB, label.apply(JobLabels.FILE)));
         Map<String, String> contents = byName(label.apply(IMAGE_CONTENTS));
         byName(label.apply(IMAGES))
                 .forEach((name, id) ->
@@ -81,7 +81,7 @@ public final class ReportLabels {
         if (labels.containsKey(STARTED_EPOCH)) {
             return WorkKind.WORK_KIND_GROUP;
         }
-        if (labels.containsKey(JOB_FILE)) {
+        if (labels.containsKey(JobLabels.FILE)) {
             return WorkKind.WORK_KIND_CRONTAB;
         }
         return isInstalled(labels) && attributes.electable()
