@@ -12,7 +12,8 @@ import java.time.Duration;
 /**
  * Valid request for a move.
  *
- * @param requester of each step. Its comment begins with the goal, so a move recognizes its own steps in the history
+ * @param requester of each step. Its comment begins with the goal, so a move recognizes the steps that the same caller
+ *     has taken towards the same goal, also in an earlier call
  */
 record MoveOrder(MovePrimariesRequest request, Requester requester) {
 

@@ -221,10 +221,7 @@ final class PoolMover {
     /** The rule of every preview: no other primary, and no action of an operator. What this move has done doesn't count. */
     private void requireAsPlanned(PoolReading now) {
         List<Change> foreign = now.actions().stream()
-                .filter(action -> !action.trigger()
-                        .requester()
-                        .comment()
-                        .equals(order.requester().comment()))
+                .filter(action -> !action.trigger().requester().equals(order.requester()))
                 .toList();
         RefusalText.ofAction(foreign).ifPresent(why -> {
             throw outdated(why);

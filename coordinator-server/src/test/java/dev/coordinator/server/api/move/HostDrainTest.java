@@ -23,24 +23,14 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The drain of host a. */
 final class HostDrainTest {
 
-    private TestFleet fleet;
-
-    @BeforeEach
-    void start() throws IOException {
-        fleet = TestFleet.start();
-    }
-
-    @AfterEach
-    void stop() {
-        fleet.node.close();
-    }
+    @AutoClose
+    private final TestFleet fleet = TestFleet.start();
 
     private static MovePrimariesRequest.Builder drain() {
         return MovePrimariesRequest.newBuilder().setDrain("host=a");
@@ -316,6 +306,33 @@ final class HostDrainTest {
                         line -> assertThat(line)
                                 .startsWith("new-successor LEFT c1 would take over by now, instead of b1"));
         assertThat(fleet.steps()).containsExactly("as-shown: switch to b1", "as-shown: cordon a1");
+    }
+
+    @Test
+    void anActionOfAColleagueOutdatesAConfirmedPlanEvenWithTheCommentOfTheDrain() {
+        fleet.add("orders", "a1", "a2", "b1");
+        MovePrimariesRequest.Builder confirmed = fleet.confirm(drain());
+        fleet.cordon("orders", "a2", "drain host=a");
+
+        assertThat(fleet.run(confirmed).lines())
+                .singleElement()
+                .asString()
+                .startsWith("orders LEFT the pool has changed in the meantime: a2 is cordoned by bob");
+        assertThat(fleet.steps()).isEmpty();
+    }
+
+    @Test
+    void aColleagueCanJoinARunningDrainOfTheSameHost() {
+        fleet.add("orders", "a1", "a2", "b1");
+        Move first = fleet.begin(drain().setRequestedBy("alice"));
+        fleet.passUntil("the switchover", () -> !fleet.steps().isEmpty());
+        Move second = fleet.begin(drain().setRequestedBy("carol"));
+
+        assertThat(List.of(first.finish(), second.finish()))
+                .flatExtracting(Move::lines)
+                .noneMatch(line -> line.contains("LEFT") || line.contains("PLANNED"));
+        assertThat(fleet.primary("orders")).isEqualTo("b1");
+        assertThat(fleet.run(drain().setUndoDrain("host=a")).lines()).containsExactly("orders DONE [a1, a2]");
     }
 
     @Test

@@ -5,27 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.server.api.move.TestFleet.Move;
 import dev.coordinator.v1.MovePrimariesRequest;
 import dev.coordinator.v1.PoolSettings;
-import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RebalanceGoalTest {
 
-    private TestFleet fleet;
-
-    @BeforeEach
-    void start() throws IOException {
-        fleet = TestFleet.start();
-    }
-
-    @AfterEach
-    void stop() {
-        fleet.node.close();
-    }
+    @AutoClose
+    private final TestFleet fleet = TestFleet.start();
 
     private static MovePrimariesRequest.Builder rebalance() {
         return MovePrimariesRequest.newBuilder().setEvenBy("host");

@@ -3,25 +3,14 @@ package dev.coordinator.server.api.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.v1.MovePrimariesRequest;
-import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class SiteGoalTest {
 
-    private TestFleet fleet;
-
-    @BeforeEach
-    void start() throws IOException {
-        fleet = TestFleet.start();
-    }
-
-    @AfterEach
-    void stop() {
-        fleet.node.close();
-    }
+    @AutoClose
+    private final TestFleet fleet = TestFleet.start();
 
     private static MovePrimariesRequest.Builder toAms() {
         return MovePrimariesRequest.newBuilder().setToSite("ams");

@@ -39,6 +39,7 @@ import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -59,7 +60,7 @@ import java.util.stream.Stream;
  * Pools of a test node, whose instances follow each handover while a move runs. Instance {@code fra1} has the labels
  * {@code host=fra}, {@code site=fra} and {@code id=fra1}.
  */
-final class TestFleet {
+final class TestFleet implements AutoCloseable {
 
     final TestNode node;
 
@@ -75,10 +76,19 @@ final class TestFleet {
         this.admin = admin;
     }
 
-    static TestFleet start() throws IOException {
-        TestNode node = TestNode.start();
-        node.log.finalizeUpgrade();
-        return new TestFleet(node, node.channel());
+    static TestFleet start() {
+        try {
+            TestNode node = TestNode.start();
+            node.log.finalizeUpgrade();
+            return new TestFleet(node, node.channel());
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        node.close();
     }
 
     /** Adds instances to a pool. The first one of a new pool is primary. */
