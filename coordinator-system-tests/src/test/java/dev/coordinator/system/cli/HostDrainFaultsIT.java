@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
-import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
@@ -21,10 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,21 +41,13 @@ class HostDrainFaultsIT {
     private Path folder;
 
     private final List<Coordinator> clients = new ArrayList<>();
-
-    /** The host on which each pool works now, as the applications see it. */
-    private final Map<String, String> working = new ConcurrentHashMap<>();
-
-    private final List<String> overlaps = new CopyOnWriteArrayList<>();
-    private final List<StandbyReason> stops = new CopyOnWriteArrayList<>();
-
-    /** Primaries don't finish stopping until this is complete. */
-    private final CompletableFuture<Void> mayStop = new CompletableFuture<>();
+    private final FleetWork work = new FleetWork();
 
     private ClusterFixture cluster;
 
     @AfterEach
     void stop() {
-        mayStop.complete(null);
+        work.finishStops();
         clients.forEach(Coordinator::close);
         if (cluster != null) {
             cluster.close();
@@ -77,12 +63,12 @@ class HostDrainFaultsIT {
         Process first = startDrain(cluster.nodes().api(carrier), "--timeout=2s");
 
         cluster.nodes().kill(carrier);
-        mayStop.complete(null);
+        work.finishStops();
 
         assertThat(first.waitFor()).isEqualTo(4);
         assertThat(Files.readString(cluster.file("drain.log"))).contains("Run the same command again to finish");
-        await("the running handovers").until(() -> Collections.frequency(working.values(), "b") == PARALLEL);
-        assertThat(stops).hasSize(PARALLEL);
+        await("the running handovers").until(() -> Collections.frequency(work.hosts.values(), "b") == PARALLEL);
+        assertThat(work.stops).hasSize(PARALLEL);
 
         cli().runOk("drain", "--label=host=a");
 
@@ -99,7 +85,7 @@ class HostDrainFaultsIT {
                 startDrain(cluster.nodes().api(carrier) + "," + cluster.nodes().api(leader), "--timeout=10s");
 
         cluster.nodes().process(carrier).signal(signal);
-        mayStop.complete(null);
+        work.finishStops();
 
         int status = drain.waitFor();
         cluster.nodes().kill(carrier);
@@ -112,9 +98,8 @@ class HostDrainFaultsIT {
         String checkout = System.getProperty("upgrade.from", "");
         InstalledTools.require(!checkout.isEmpty(), "an earlier release (-Dupgrade.from, .ci/build-release)");
         start(ClusterSpec.nodes(3).withSteadyLeader().ofRelease(Path.of(checkout)));
-        mayStop.complete(null);
         assertThat(cli().run("drain", "--label=host=a").err()).contains("older release", "Nothing was changed");
-        assertThat(stops).isEmpty();
+        assertThat(work.stops).isEmpty();
 
         int upgraded = cluster.nodes().awaitLeader() == 2 ? 1 : 2;
         cluster.nodes().kill(upgraded);
@@ -131,7 +116,7 @@ class HostDrainFaultsIT {
                     + " --parallel 16");
         }
         awaitAllOn("a");
-        assertThat(stops).hasSize(2 * POOLS).containsOnly(StandbyReason.STEP_DOWN);
+        assertThat(work.stops).hasSize(2 * POOLS).containsOnly(StandbyReason.STEP_DOWN);
     }
 
     private ClusterCli cli() {
@@ -145,7 +130,7 @@ class HostDrainFaultsIT {
             clients.add(client);
             List<Membership> joined = IntStream.range(0, POOLS)
                     .mapToObj(pool -> Member.of("shard-" + pool, host).label("host", host))
-                    .map(member -> client.join(member, new Work(member)))
+                    .map(member -> client.join(member, work.of(member)))
                     .toList();
             await("the instances").until(() -> joined.stream().allMatch(Membership::isRegistered));
             awaitAllOn("a");
@@ -154,47 +139,24 @@ class HostDrainFaultsIT {
 
     /** Returns when the first primaries are stopping. */
     private Process startDrain(String endpoints, String timeout) throws IOException {
+        work.holdStops();
         Process drain = cluster.start(
                 "drain.log", "drain", "--label=host=a", "--parallel=" + PARALLEL, "--endpoints=" + endpoints, timeout);
-        await("the first handovers").until(() -> stops.size() == PARALLEL);
+        await("the first handovers").until(() -> work.stops.size() == PARALLEL);
         return drain;
     }
 
     private void awaitAllOn(String host) {
-        await("all work on " + host).until(() -> Collections.frequency(working.values(), host) == POOLS);
+        await("all work on " + host).until(() -> Collections.frequency(work.hosts.values(), host) == POOLS);
     }
 
     private void assertEachPoolHasMovedOnce() {
         awaitAllOn("b");
-        assertThat(overlaps).isEmpty();
-        assertThat(stops).hasSize(POOLS).containsOnly(StandbyReason.STEP_DOWN);
+        assertThat(work.overlaps).isEmpty();
+        assertThat(work.stops).hasSize(POOLS).containsOnly(StandbyReason.STEP_DOWN);
         assertThat(cli().runJson("drain", "--label=host=a", "--undo", "--dry-run")
                         .getAsJsonArray("pools"))
                 .as("the cordons")
                 .hasSize(POOLS);
-    }
-
-    private final class Work implements PrimaryListener {
-
-        private final Member member;
-
-        Work(Member member) {
-            this.member = member;
-        }
-
-        @Override
-        public void onPrimary(Epoch epoch) {
-            String other = working.put(member.pool(), member.instanceId());
-            if (other != null) {
-                overlaps.add(member + " starts while " + other + " works");
-            }
-        }
-
-        @Override
-        public void onStandby(StandbyReason reason) {
-            stops.add(reason);
-            mayStop.join();
-            working.remove(member.pool(), member.instanceId());
-        }
     }
 }

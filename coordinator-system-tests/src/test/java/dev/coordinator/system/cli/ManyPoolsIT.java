@@ -7,11 +7,8 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.gson.JsonArray;
 import dev.coordinator.client.Coordinator;
-import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.PrimaryListener;
-import dev.coordinator.client.StandbyReason;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
 import java.io.IOException;
@@ -20,13 +17,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,15 +42,7 @@ class ManyPoolsIT {
     private Path folder;
 
     private final List<Coordinator> clients = new ArrayList<>();
-
-    /** The host on which each pool works now, as the applications see it. */
-    private final Map<String, String> working = new ConcurrentHashMap<>();
-
-    private final List<String> overlaps = new CopyOnWriteArrayList<>();
-    private final AtomicInteger stops = new AtomicInteger();
-
-    /** Primaries don't finish stopping until this is complete. */
-    private volatile CompletableFuture<Void> mayStop = CompletableFuture.completedFuture(null);
+    private final FleetWork work = new FleetWork();
 
     private ClusterFixture cluster;
     private ClusterCli cli;
@@ -71,7 +56,7 @@ class ManyPoolsIT {
 
     @AfterEach
     void stop() {
-        mayStop.complete(null);
+        work.finishStops();
         clients.forEach(Coordinator::close);
         cluster.close();
     }
@@ -84,7 +69,7 @@ class ManyPoolsIT {
         drainsWhileTheLeaderDies();
         undoesOnlyItsOwnCordons();
 
-        assertThat(overlaps).isEmpty();
+        assertThat(work.overlaps).isEmpty();
     }
 
     private void appliesAFileThatTheExportRepeats() throws IOException {
@@ -122,7 +107,7 @@ class ManyPoolsIT {
             for (int pool = 0; pool < POOLS; pool++) {
                 if (hostsOfPools.get(pool).contains(host)) {
                     Member member = Member.of(name(pool), "h" + host).label("host", "h" + host);
-                    joined.add(client.join(member, new Work(member)));
+                    joined.add(client.join(member, work.of(member)));
                 }
             }
             await().atMost(ClusterFixture.PATIENCE).until(() -> joined.stream().allMatch(Membership::isRegistered));
@@ -132,30 +117,30 @@ class ManyPoolsIT {
 
     private void finishesAnInterruptedRebalance() throws Exception {
         int planned = steps("rebalance", "--by", "host", "--dry-run").size();
-        mayStop = new CompletableFuture<>();
+        work.holdStops();
         Process first = cluster.start("rebalance.log", "rebalance", "--by", "host", "--parallel", "4");
-        await().atMost(ClusterFixture.PATIENCE).until(() -> stops.get() >= 4);
+        await().atMost(ClusterFixture.PATIENCE).until(() -> work.stops.size() >= 4);
         first.destroy();
         assertThat(first.waitFor()).isEqualTo(143);
-        assertThat(stops).as("a few pools at a time").hasValue(4);
-        mayStop.complete(null);
+        assertThat(work.stops).as("a few pools at a time").hasSize(4);
+        work.finishStops();
 
         run("rebalance", "--by", "host");
 
         assertThat(primaries().entrySet()).hasSize(HOSTS).allMatch(host -> host.getCount() == 8);
-        assertThat(stops).as("no pool moves twice").hasValue(planned);
+        assertThat(work.stops).as("no pool moves twice").hasSize(planned);
         assertThat(steps("rebalance", "--by", "host")).isEmpty();
     }
 
     private void drainsWhileTheLeaderDies() throws Exception {
-        int before = stops.get();
-        mayStop = new CompletableFuture<>();
+        int before = work.stops.size();
+        work.holdStops();
         CompletableFuture<String> drain = CompletableFuture.supplyAsync(
                 () -> run("drain", "--label", "host=h0"), task -> new Thread(task, "drain").start());
-        await().atMost(ClusterFixture.PATIENCE).until(() -> stops.get() > before);
+        await().atMost(ClusterFixture.PATIENCE).until(() -> work.stops.size() > before);
 
         cluster.nodes().kill(cluster.nodes().awaitLeader());
-        mayStop.complete(null);
+        work.finishStops();
         drain.get();
 
         assertThat(primaries()).doesNotContain("h0");
@@ -196,31 +181,7 @@ class ManyPoolsIT {
 
     /** The hosts of all primaries, once each pool works. */
     private Multiset<String> primaries() {
-        await().atMost(ClusterFixture.PATIENCE).until(() -> working.size() == POOLS);
-        return HashMultiset.create(working.values());
-    }
-
-    private final class Work implements PrimaryListener {
-
-        private final Member member;
-
-        Work(Member member) {
-            this.member = member;
-        }
-
-        @Override
-        public void onPrimary(Epoch epoch) {
-            String other = working.put(member.pool(), member.instanceId());
-            if (other != null) {
-                overlaps.add(member + " starts while " + other + " works");
-            }
-        }
-
-        @Override
-        public void onStandby(StandbyReason reason) {
-            stops.incrementAndGet();
-            mayStop.join();
-            working.remove(member.pool(), member.instanceId());
-        }
+        await().atMost(ClusterFixture.PATIENCE).until(() -> work.hosts.size() == POOLS);
+        return HashMultiset.create(work.hosts.values());
     }
 }
