@@ -24,7 +24,7 @@ final class ApiHtmlPage {
             <body>
             <h1>Coordinator: HTTP API</h1>
             <p>Coordinator keeps exactly one primary among the instances of an application. A complete check-in:</p>
-            <pre>curl -X POST http://HOST:PORT/v1/pools/billing/instances/a:checkIn</pre>
+            <pre>curl -X POST http://HOST:PORT/v1/pools/billing/instances/$(uname -n):checkIn</pre>
             <p>Check in again within <code>nextCheckInMs</code>. Your instance is primary while <code>role</code> is
             <code>ROLE_PRIMARY</code>, for <code>leaseValidMs</code> counted from the moment before you sent the request.</p>
             <p>OpenAPI description: <a href="openapi.json">openapi.json</a></p>
