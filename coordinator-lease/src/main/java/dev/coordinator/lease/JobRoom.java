@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Room that the records of jobs and the operators' requests have among the checkpoints of a pool, since version 11 of the
- * rules. They don't count towards the limits of the application's checkpoints.
+ * Room that the records of jobs, the operators' requests and the checkpoints of a crontab's jobs have among the checkpoints of
+ * a pool, since version 11 of the rules. They don't count towards the limits of the application's checkpoints.
  */
 public final class JobRoom {
 
@@ -23,6 +23,12 @@ public final class JobRoom {
 
     /** A primary receives the requests with each confirmed write. */
     static final int MAX_REQUEST_BYTES = 256 << 10;
+
+    /** Of the checkpoints of all jobs of a crontab, for the same reason. Each job has the limits of an application. */
+    static final int MAX_CRONTAB_BYTES = 256 << 10;
+
+    /** {@code cron/JOB/NAME} is the checkpoint NAME of a crontab's job. */
+    private static final String OF_CRONTAB = "cron/";
 
     /** More would exceed the largest message that the Java client of 2.0.0 accepts. */
     static final int MAX_DELIVERED_BYTES = 128 << 10;
@@ -63,11 +69,31 @@ public final class JobRoom {
             return PoolCheckpoints.tooLarge("a pool has records of at most " + MAX_JOBS + " jobs, not " + records.size()
                     + "; clear those of removed jobs");
         }
-        SortedMap<String, String> ofApplication =
+        SortedMap<String, String> others =
                 select(values, (name, value) -> !isRecord(name, value) && !isRequest(name, value));
+        SortedMap<String, String> ofCrontab =
+                select(others, (name, _) -> !scopeOf(name).isEmpty());
         return rejectionByBytes("records of", records, MAX_RECORD_BYTES)
                 .or(() -> rejectionByBytes("requests for", select(values, JobRoom::isRequest), MAX_REQUEST_BYTES))
-                .or(() -> PoolCheckpoints.rejectionBySize(ofApplication));
+                .or(() -> rejectionByBytes("checkpoints of", ofCrontab, MAX_CRONTAB_BYTES))
+                .or(() -> rejectionByScope(others));
+    }
+
+    /** Returns how the names of a job's own checkpoints begin; empty for a checkpoint of the application. */
+    private static String scopeOf(String name) {
+        return name.startsWith(OF_CRONTAB) ? name.substring(0, name.indexOf('/', OF_CRONTAB.length()) + 1) : "";
+    }
+
+    private static Optional<CheckpointResult> rejectionByScope(SortedMap<String, String> values) {
+        SortedMap<String, SortedMap<String, String>> byScope = new TreeMap<>();
+        for (Map.Entry<String, String> entry : List.copyOf(values.entrySet())) {
+            String scope = scopeOf(entry.getKey());
+            byScope.computeIfAbsent(scope, _ -> new TreeMap<>())
+                    .put(entry.getKey().substring(scope.length()), entry.getValue());
+        }
+        return List.copyOf(byScope.values()).stream()
+                .flatMap(scope -> PoolCheckpoints.rejectionBySize(scope).stream())
+                .findFirst();
     }
 
     private static Optional<CheckpointResult> rejectionByBytes(String what, SortedMap<String, String> values, int max) {
