@@ -96,21 +96,27 @@ public final class CrontabSource {
 
     private JobSupply follower(
             List<String> earlierPools, Optional<RecordedJobs> formerPools, Supplier<List<String>> declared) {
+        Set<String> ranBefore = jobsOfFormerPools(earlierPools);
+        CrontabReader reader = reader(this::recordedNames, ranBefore);
         return new CrontabFollower(
                 new CrontabSet(file, specs, log, context.time()),
-                reader(this::recordedNames, earlierPools),
+                (text, ofFile) ->
+                        DelegatingJobs.withoutRefused(reader.parse(text, ofFile), ofFile, declared.get(), ranBefore),
                 formerPools,
                 (jobs, membership) -> delegating.report(jobs, declared.get(), membership),
                 log,
                 context.time());
     }
 
-    private CrontabReader reader(Supplier<Optional<Set<String>>> names, List<String> earlierPools) {
-        Set<String> knownHere = earlierPools.stream()
+    private CrontabReader reader(Supplier<Optional<Set<String>>> names, Set<String> knownHere) {
+        return new CrontabReader(dialect, !settings.syntax().choosesToolNames(), names, knownHere);
+    }
+
+    private Set<String> jobsOfFormerPools(List<String> earlierPools) {
+        return earlierPools.stream()
                 .filter(earlier -> earlier.startsWith(pool + "/"))
                 .map(this::jobOfFormerPool)
                 .collect(Collectors.toSet());
-        return new CrontabReader(dialect, !settings.syntax().choosesToolNames(), names, knownHere);
     }
 
     private Optional<Set<String>> recordedNames() {
@@ -173,7 +179,8 @@ public final class CrontabSource {
      * @param earlierPools stand in for the cluster's records, if there is no cluster to ask
      */
     public void check(List<String> earlierPools) {
-        CrontabReader reader = reader(() -> namesForCheck(earlierPools), earlierPools);
+        Set<String> knownHere = jobsOfFormerPools(earlierPools);
+        CrontabReader reader = reader(() -> namesForCheck(knownHere), knownHere);
         SortedMap<String, Crontab> crontabs = new TreeMap<>();
         Path path = file.path();
         if (Files.isDirectory(path)) {
@@ -227,7 +234,7 @@ public final class CrontabSource {
         return crontab;
     }
 
-    private Optional<Set<String>> namesForCheck(List<String> earlierPools) {
+    private Optional<Set<String>> namesForCheck(Set<String> knownHere) {
         try {
             if (context.hasEndpoints()) {
                 return recordedNames();
@@ -235,10 +242,7 @@ public final class CrontabSource {
         } catch (IllegalArgumentException | UsageException _) {
             warn("The cluster can't be asked for its jobs. Jobs that already run may have other names.");
         }
-        return Optional.of(earlierPools.stream()
-                .filter(earlier -> earlier.startsWith(pool + "/"))
-                .map(this::jobOfFormerPool)
-                .collect(Collectors.toSet()));
+        return Optional.of(knownHere);
     }
 
     private void warn(String text) {

@@ -5,13 +5,16 @@ import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.command.Risk;
 import dev.coordinator.host.guard.DelegatedWork;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The jobs of a crontab that start a container or unit. A check refuses them until each is declared. In a crontab that runs
- * already, they are only reported, because neither an upgrade nor an edit may stop the other jobs.
+ * The jobs of a crontab that start a container or unit. Such a line counts as wrong until it is declared. One that 2.0.0 has
+ * run on this host is only reported, so that an upgrade stops no job.
  */
 final class DelegatingJobs {
 
@@ -29,6 +32,23 @@ final class DelegatingJobs {
                 .flatMap(job ->
                         riskOf(CrontabSet.jobName(job.getKey()), job.getValue().command()).stream())
                 .toList();
+    }
+
+    /**
+     * Returns the crontab with the lines rejected that aren't declared.
+     *
+     * @param ranBefore the names of the jobs that 2.0.0 has run here
+     */
+    static Crontab withoutRefused(Crontab crontab, JobSpecs specs, List<String> declared, Set<String> ranBefore) {
+        Map<String, String> reasons = new HashMap<>();
+        crontab.jobs()
+                .forEach((name, entry) -> riskOf(specs.jobName(name), entry.command())
+                        .filter(risk -> !declared.contains(risk.name()) && !ranBefore.contains(specs.jobName(name)))
+                        .ifPresent(risk -> reasons.put(
+                                name,
+                                "it starts a container or unit, which can then run on two hosts at once. To accept that,"
+                                        + " install or start the crontab with --accept " + risk.name())));
+        return crontab.without(reasons);
     }
 
     /** Inspects the jobs, and reports those that aren't declared. The host's other risks stay in its report. */

@@ -9,6 +9,7 @@ import dev.coordinator.testing.ManualTime;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -53,6 +54,26 @@ final class CrontabReaderTest {
         inCluster.add(SPECS.jobName(DERIVED));
 
         assertThat(names(comment + "\n@daily send")).containsExactly(DERIVED);
+    }
+
+    @Test
+    void aLineThatStartsAContainerIsWrongUnlessItIsDeclaredOrHasRunBefore() {
+        Crontab crontab = reader.parse("""
+                # name: dump
+                @daily /missing/docker exec db stand-in
+                # name: added
+                @daily sudo /missing/docker run stand-in
+                # name: declared
+                @daily /missing/docker run stand-in 1
+                # name: old
+                @daily /missing/docker run stand-in 2
+                """, SPECS);
+
+        Crontab allowed =
+                DelegatingJobs.withoutRefused(crontab, SPECS, List.of("delegated-work=declared"), Set.of("old"));
+
+        assertThat(allowed.jobs()).containsOnlyKeys("dump", "declared", "old");
+        assertThat(allowed.describeRejections()).startsWith("line 4").endsWith("--accept delegated-work=added");
     }
 
     @Test
