@@ -65,7 +65,7 @@ final class JobTerm {
     private record RecordRequest(PendingWrite write, Runnable onConfirmed) {}
 
     /** Why the latest request has failed. */
-    private record Problem(String text, long sinceNanos, boolean needsUpgrade) {}
+    private record Problem(String text, long sinceNanos) {}
 
     /**
      * Decision about a job.
@@ -153,18 +153,12 @@ final class JobTerm {
         if (isRead || reason.equals(Optional.of(CheckpointException.Reason.OUTCOME_UNKNOWN))) {
             records.distrust();
         }
-        boolean needsUpgrade = reason.equals(Optional.of(CheckpointException.Reason.TOO_LARGE)) && !hasJobRoom();
-        String text = failure.getMessage()
-                + (needsUpgrade ? ". Jobs get room of their own with `coordctl cluster finalize-upgrade`" : "");
+        String text = String.valueOf(failure.getMessage());
         if (problem.filter(earlier -> earlier.text().equals(text)).isEmpty()) {
-            LOG.log(
-                    needsUpgrade ? Level.ERROR : Level.WARNING,
-                    "{0} jobs wait until their records can be stored: {1}",
-                    context.instance(),
-                    text);
+            LOG.log(Level.WARNING, "{0} jobs wait until their records can be stored: {1}", context.instance(), text);
             observer.get().recordsRejected(text);
         }
-        problem = Optional.of(new Problem(text, context.time().nanoTime(), needsUpgrade));
+        problem = Optional.of(new Problem(text, context.time().nanoTime()));
     }
 
     private boolean mayRetry() {
@@ -324,12 +318,9 @@ final class JobTerm {
                 && jobs.values().stream().noneMatch(state -> state.hasStart() || (state.needsWrite() && !isRejected));
     }
 
-    /** Records that have no room count too: no job may run until an operator acts. */
     List<FailedPart> brokenParts() {
-        return Stream.concat(
-                        problem.filter(Problem::needsUpgrade).stream()
-                                .map(lack -> new FailedPart("job records", false, lack.text())),
-                        jobs.values().stream().flatMap(state -> state.asBrokenPart().stream()))
+        return jobs.values().stream()
+                .flatMap(state -> state.asBrokenPart().stream())
                 .toList();
     }
 }

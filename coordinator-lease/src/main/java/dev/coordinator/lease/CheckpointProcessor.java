@@ -63,6 +63,10 @@ final class CheckpointProcessor {
                         ? budget.refusalOfWork(pool, checkIn.account(), moreBytes)
                         : budget.refusalOfMore(pool, checkIn.account(), moreBytes));
         if (rejection.isPresent()) {
+            if (PoolCheckpoints.rejectionBySize(after, rules()).isPresent()
+                    && JobRoom.rejectionBySize(after).isEmpty()) {
+                pools.note(new LackOfJobRoom(pool.name(), context.now()));
+            }
             return CheckInExtras.NONE.withWrite(rejection.get());
         }
         if (moreBytes > 0) {

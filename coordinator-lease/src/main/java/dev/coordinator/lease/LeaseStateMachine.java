@@ -150,6 +150,11 @@ public final class LeaseStateMachine {
         return idAllocator.rules();
     }
 
+    /** A pool whose jobs can't be recorded until the rules are raised. Not part of the replicated state. */
+    public Optional<PoolName> poolWithoutJobRoom() {
+        return pools.lackOfJobRoom().filter(lack -> lack.lastsAt(time)).map(LackOfJobRoom::pool);
+    }
+
     public ClusterPolicy policy() {
         return pools.policy();
     }

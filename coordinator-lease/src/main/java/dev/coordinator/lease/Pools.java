@@ -36,6 +36,7 @@ final class Pools {
     private final List<IncrementalSnapshot> snapshots = new ArrayList<>(0);
     private long checkpointBytes;
     private ClusterPolicy policy = ClusterPolicy.NONE;
+    private Optional<LackOfJobRoom> lackOfJobRoom = Optional.empty();
 
     /** Creates an empty set. Pools that are created before {@code quietUntil} grant no lease until then. */
     Pools(ClusterLimits clusterLimits, ClusterTime quietUntil) {
@@ -85,6 +86,15 @@ final class Pools {
     /** Size of all checkpoints, as it counts towards the limit of the cluster. */
     long checkpointBytes() {
         return checkpointBytes;
+    }
+
+    void note(LackOfJobRoom lack) {
+        lackOfJobRoom = Optional.of(lack);
+    }
+
+    /** The latest one. */
+    Optional<LackOfJobRoom> lackOfJobRoom() {
+        return lackOfJobRoom;
     }
 
     private void add(Pool pool) {

@@ -34,11 +34,6 @@ final class CrontabFollower implements JobSupply {
     private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
     private static final Duration MIGRATION_INTERVAL = Duration.ofSeconds(2);
 
-    /** Before version 11 of the rules, all records of a pool have 4,096 bytes. */
-    private static final int MAX_JOBS_WITHOUT_ROOM = 16;
-
-    private static final String FINALIZE = "coordctl cluster finalize-upgrade";
-
     private final CrontabSet crontabs;
     private final FollowedCrontab.Reader reader;
     private final Optional<RecordedJobs> formerPools;
@@ -216,10 +211,6 @@ final class CrontabFollower implements JobSupply {
 
         private void reportProblems() {
             List<String> rejected = new ArrayList<>(problems(HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED));
-            if (channel.hasDescribedJobs() && !channel.hasJobRoom() && jobs.size() > MAX_JOBS_WITHOUT_ROOM) {
-                rejected.addFirst("the records of " + jobs.size() + " jobs may not fit into one pool, and then none"
-                        + " runs. Run: " + FINALIZE);
-            }
             migrationProblem.filter(_ -> membership.isPrimary()).ifPresent(rejected::add);
             channel.setProblems(HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED, rejected);
             channel.setProblems(

@@ -3,6 +3,7 @@ package dev.coordinator.server.membership;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.membership.UpgradePlan.KnownNodes;
 import dev.coordinator.server.membership.UpgradeProgress.UpgradeHold;
@@ -21,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +54,7 @@ public final class UpgradeFinalizer {
     private final long startedNanos;
     private final AtomicBoolean isProposing = new AtomicBoolean();
     private volatile int activeRules;
+    private volatile Optional<PoolName> withoutJobRoom = Optional.empty();
     private volatile UpgradeHold hold;
 
     /** Belongs to the thread of the files. */
@@ -96,7 +100,7 @@ public final class UpgradeFinalizer {
         int active = activeRules;
         return active == 0 || active >= NEWEST
                 ? Optional.empty()
-                : Optional.of(UpgradePlan.of(active, progress(), known.get()));
+                : Optional.of(UpgradePlan.of(active, withoutJobRoom, progress(), known.get()));
     }
 
     /** To be called every second, and as soon as the log is open. */
@@ -104,7 +108,8 @@ public final class UpgradeFinalizer {
         if (activeRules() >= NEWEST) {
             return;
         }
-        readRules();
+        read(LeaseStateMachine::rules, rules -> activeRules = rules.number());
+        read(LeaseStateMachine::poolWithoutJobRoom, pool -> withoutJobRoom = pool);
         KnownNodes known = nodes.get();
         UpgradeHold before = hold;
         hold = known.others().values().stream()
@@ -145,8 +150,8 @@ public final class UpgradeFinalizer {
                 files);
     }
 
-    private void readRules() {
-        state.readStale(LeaseStateMachine::rules, ReadCallback.of((_, rules) -> activeRules = rules.number(), _ -> {
+    private <T> void read(Function<LeaseStateMachine, T> query, Consumer<T> receiver) {
+        state.readStale(query, ReadCallback.of((_, value) -> receiver.accept(value), _ -> {
             // The next tick reads again.
         }));
     }

@@ -1,12 +1,14 @@
 package dev.coordinator.server.membership;
 
 import com.google.common.collect.Comparators;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -14,12 +16,18 @@ import java.util.TreeSet;
  * Plan for an upgrade that is not finalized: when the leader will finalize it, and what prevents that.
  *
  * @param activeRules the version of the rules that is in force
- * @param remaining until each upgraded node that responds has run for {@link #WAIT}
+ * @param remaining until each upgraded node that responds has run for {@link #WAIT}; zero if jobs wait
+ * @param withoutJobRoom a pool whose jobs can't run until the upgrade is finalized
  * @param older nodes that don't support the newest rules
  * @param silent nodes whose release is unknown at present
  */
 public record UpgradePlan(
-        int activeRules, boolean isHeld, Duration remaining, List<NodeId> older, List<NodeId> silent) {
+        int activeRules,
+        boolean isHeld,
+        Duration remaining,
+        Optional<PoolName> withoutJobRoom,
+        List<NodeId> older,
+        List<NodeId> silent) {
 
     /** The time in which an operator can try a release, and still roll back. */
     public static final Duration WAIT = Duration.ofDays(7);
@@ -32,7 +40,7 @@ public record UpgradePlan(
      */
     public record KnownNodes(NodeId self, Set<NodeId> nodes, Map<NodeId, NodeInfo> others) {}
 
-    static UpgradePlan of(int activeRules, UpgradeProgress own, KnownNodes known) {
+    static UpgradePlan of(int activeRules, Optional<PoolName> withoutJobRoom, UpgradeProgress own, KnownNodes known) {
         List<NodeId> older = new ArrayList<>();
         List<NodeId> silent = new ArrayList<>();
         Duration shortestRun = own.ranFor();
@@ -51,7 +59,8 @@ public record UpgradePlan(
         return new UpgradePlan(
                 activeRules,
                 own.hold().rules() > activeRules,
-                Comparators.max(Duration.ZERO, WAIT.minus(shortestRun)),
+                withoutJobRoom.isPresent() ? Duration.ZERO : Comparators.max(Duration.ZERO, WAIT.minus(shortestRun)),
+                withoutJobRoom,
                 List.copyOf(older),
                 List.copyOf(silent));
     }
@@ -65,9 +74,9 @@ public record UpgradePlan(
         return older.isEmpty() && silent.isEmpty();
     }
 
-    /** Whether it is due, but needs an operator. */
+    /** Whether it is due or jobs wait for it, but it needs an operator. */
     public boolean isBlocked() {
-        return isDue() && !isSafe();
+        return isHeld ? withoutJobRoom.isPresent() : isDue() && !isSafe();
     }
 
     /** Whether {@link #remaining} is the time until it is finalized. */

@@ -2,7 +2,12 @@ package dev.coordinator.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.CheckpointWrite;
 import dev.coordinator.lease.Command;
+import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.InstanceAttributes;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.ImmediateLog;
 import dev.coordinator.server.api.text.UpgradeFindings;
@@ -10,7 +15,9 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.UpgradePlan.KnownNodes;
 import dev.coordinator.server.raft.transport.NodeInfoProtocol;
+import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
@@ -24,6 +31,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +57,7 @@ final class UpgradeFinalizerTest {
     private final List<Node> nodes = new ArrayList<>(List.of(n1, n2, n3));
     private Node leader = n1;
     private long logIndex;
+    private long seq;
 
     @BeforeEach
     void upgradeAll() throws IOException {
@@ -211,6 +221,76 @@ final class UpgradeFinalizerTest {
         assertThat(isFinalized()).isTrue();
     }
 
+    @Test
+    void jobsThatLackRoomEndTheWeek() {
+        log.raiseRules(RulesVersion.V10);
+        write("job/", 20);
+        write("own-", 20);
+        pass(SECOND);
+        assertThat(isFinalized()).isTrue();
+    }
+
+    @Test
+    void neitherJobsThatFitNorTooManyCheckpointsEndTheWeek() {
+        log.raiseRules(RulesVersion.V10);
+        write("job/", 20);
+        write("own-", 40);
+        pass(SECOND);
+        assertThat(isFinalized()).isFalse();
+    }
+
+    @Test
+    void jobsThatLackRoomBesideAHoldOrAnOlderNodeAreAProblemWhileTheyLast() throws IOException {
+        log.raiseRules(RulesVersion.V10);
+        n2.startOlderRelease();
+        write("job/", 40);
+        pass(SECOND);
+        assertThat(finding().getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+
+        n1.running().setHold(++logIndex, true).join();
+        n2.start();
+        pass(SECOND);
+        assertThat(finding().getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(finding().getText()).contains("is held", "the jobs of orders wait for it");
+
+        log.pass(60_000);
+        n1.running().setHold(++logIndex, false).join();
+        pass(SECOND);
+        assertThat(finding().getSeverity()).isEqualTo(Severity.SEVERITY_WARNING);
+        assertThat(isFinalized()).isFalse();
+    }
+
+    /** The primary of a pool writes so many values, each of which looks like the record of a job. */
+    private void write(String prefix, int count) {
+        SortedMap<String, String> values = new TreeMap<>();
+        for (int index = 0; index < count; index++) {
+            values.put(prefix + index, "{\"next\":60}");
+        }
+        log.submit(QuotaKey.LEADER, checkIn(), CommandCallback.IGNORED);
+        log.submit(
+                QuotaKey.LEADER,
+                checkIn().withWrite(Optional.of(new CheckpointWrite(1, values))),
+                CommandCallback.IGNORED);
+    }
+
+    private Command.CheckIn checkIn() {
+        return new Command.CheckIn(
+                new PoolName("orders"),
+                new InstanceId("a"),
+                new IncarnationId(1),
+                List.of(),
+                0,
+                ++seq,
+                InstanceAttributes.DEFAULT,
+                Command.ReportedEpoch.UNSPECIFIED,
+                false,
+                true);
+    }
+
+    private Finding finding() {
+        return UpgradeFindings.of(leader.running().plan().orElseThrow(), time.millis());
+    }
+
     private void pass(Duration duration) {
         time.advance(duration);
         nodes.forEach(node -> node.finalizer.ifPresent(UpgradeFinalizer::tick));
@@ -221,7 +301,7 @@ final class UpgradeFinalizerTest {
     }
 
     private void assertFinding(Severity severity, String text) {
-        Finding finding = UpgradeFindings.of(leader.running().plan().orElseThrow(), time.millis());
+        Finding finding = finding();
         assertThat(finding.getText()).contains("rules version 1 is active, and version " + NEWEST, text);
         assertThat(finding.getSeverity()).isEqualTo(severity);
     }

@@ -10,6 +10,7 @@ import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.InstalledRelease;
 import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.system.harness.TestNode;
 import dev.coordinator.testing.JobLedger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +108,39 @@ final class CronUpgradeIT {
                     .hasSize(1);
             stop(a);
             verify(jobsIn(ownPools).get("tick"));
+        }
+    }
+
+    @Test
+    void aCrontabWhoseRecordsNeedTheNewRulesDoesNotWaitForThem() throws Exception {
+        try (ClusterFixture started =
+                new ClusterFixture(folder, ClusterSpec.nodes(1).ofRelease(earlier))) {
+            cluster = started;
+            String idleLines = IntStream.range(0, 37)
+                    .mapToObj(line -> "0 0 0 29 2 * true " + line + "\n")
+                    .collect(Collectors.joining());
+            crontab = Files.writeString(
+                    folder.resolve("billing"),
+                    CRONTAB.replace(
+                                    "TICKS",
+                                    Files.createFile(folder.resolve("ticks")).toString())
+                            + idleLines);
+            Process host = start("a", earlier);
+            await("all jobs").until(() -> jobsIn(POOL + "/").size() == 40);
+            awaitTicks(2);
+            stop(host);
+            TestNode node = cluster.nodes().node(0);
+            node.process().stop();
+            node.startWith(ServerProcess.THIS_RELEASE);
+            await("the upgraded node").ignoreExceptions().until(node.rest()::isReady);
+            assertThat(node.awaitStatus().hasUpgrade()).isTrue();
+
+            host = start("a", ServerProcess.THIS_RELEASE);
+            awaitTicks(2);
+            stop(host);
+
+            assertThat(jobsIn(POOL)).hasSize(40);
+            verify(jobsIn(POOL).get("tick"));
         }
     }
 

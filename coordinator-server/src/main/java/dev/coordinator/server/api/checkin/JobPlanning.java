@@ -81,8 +81,7 @@ record JobPlanning(StateReader state, Time time) {
         return new PlannedCheckIn(
                 checkIn.withWrite(write).withJobs(JobReportParser.parse(report.build())),
                 asked.getEpoch(),
-                plan.build(),
-                hasJobRoom);
+                plan.build());
     }
 
     /** Adds a job to the batch, and what has gone wrong with it to the report. */
@@ -136,10 +135,10 @@ record JobPlanning(StateReader state, Time time) {
     }
 
     /** A check-in with the write of its jobs, and the plan that holds once the cluster has confirmed that. */
-    record PlannedCheckIn(Command.CheckIn command, long epoch, JobPlan plan, boolean hasJobRoom) {
+    record PlannedCheckIn(Command.CheckIn command, long epoch, JobPlan plan) {
 
         static PlannedCheckIn failed(Command.CheckIn command, long epoch, String problem) {
-            return new PlannedCheckIn(command, epoch, problem(problem), true);
+            return new PlannedCheckIn(command, epoch, problem(problem));
         }
 
         /** Returns the response with the plan in place of the result of the write, which the client hasn't sent. */
@@ -155,13 +154,9 @@ record JobPlanning(StateReader state, Time time) {
                 boolean holds = response.getEpoch() == epoch || command.release();
                 return holds || !plan.getProblem().isEmpty() ? plan : problem(notHolder(epoch));
             }
-            CheckpointOutcome outcome = response.getCheckpointWrite().getOutcome();
-            if (outcome == CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED) {
-                return plan;
-            }
-            boolean needsUpgrade = outcome == CheckpointOutcome.CHECKPOINT_OUTCOME_TOO_LARGE && !hasJobRoom;
-            return problem(response.getCheckpointWrite().getMessage()
-                    + (needsUpgrade ? ". Jobs get room of their own with `coordctl cluster finalize-upgrade`" : ""));
+            return response.getCheckpointWrite().getOutcome() == CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED
+                    ? plan
+                    : problem(response.getCheckpointWrite().getMessage());
         }
 
         private static JobPlan problem(String text) {

@@ -39,7 +39,10 @@ public final class UpgradeFindings {
 
     private static String text(UpgradePlan plan, long nowMillis) {
         return "the upgrade is not finalized: rules version " + plan.activeRules() + " is active, and version "
-                + RulesVersion.latestNumber() + " " + outlook(plan, nowMillis);
+                + RulesVersion.latestNumber() + " " + outlook(plan, nowMillis)
+                + plan.withoutJobRoom()
+                        .map(pool -> "; the jobs of " + pool + " wait for it, because their records need more room")
+                        .orElse("");
     }
 
     private static String outlook(UpgradePlan plan, long nowMillis) {
