@@ -16,7 +16,9 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -47,6 +49,14 @@ final class CommandTerminal implements AfterTestExecutionCallback {
 
     void expect(int status, String pattern, String... command) {
         check(cli.get().runOnTerminal(COLUMNS, command), status, pattern, command);
+    }
+
+    /** For a command that shows what another process is about to do. */
+    void expectSoon(String pattern, String... command) {
+        Predicate<String> matches = Pattern.compile(pattern).asPredicate();
+        TerminalResult seen = await(String.join(" ", command))
+                .until(() -> cli.get().runOnTerminal(COLUMNS, command), result -> matches.test(result.text()));
+        check(seen, 0, pattern, command);
     }
 
     /** For a change of the nodes, which is rejected with status 5 until all nodes know the previous one. */

@@ -201,14 +201,13 @@ class PoolCommandsIT {
             run.end();
         };
         JobScheduler.of(host).add(new DeclaredJob(job, Optional.empty(), Optional.empty(), () -> fails));
-        await("the record").untilAsserted(() -> terminal.expect(0, "Next run", "jobs", "show", "nightly"));
+        terminal.expectSoon("Next run", "jobs", "show", "nightly");
 
         terminal.expect(0, "Paused job backup", "jobs", "pause", "nightly", "--reason", "repair");
         terminal.expect(0, "Requested a run", "jobs", "run", "nightly", "backup");
-        await("the requested run")
-                .untilAsserted(() -> terminal.expect(0, "repair.*host-1 .*failed +7", "jobs", "show", "nightly"));
+        terminal.expectSoon("repair.*host-1 .*failed +7", "jobs", "show", "nightly");
         terminal.expect(0, "nightly +backup .*failed", "jobs", "--with-findings");
-        terminal.expect(0, "not paused", "jobs", "resume", "nightly");
+        terminal.expect(0, "follows its schedule", "jobs", "resume", "nightly");
         terminal.expect(5, "job ", "jobs", "stop", "nightly");
     }
 
