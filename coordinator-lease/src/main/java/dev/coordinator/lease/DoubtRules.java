@@ -49,7 +49,7 @@ final class DoubtRules {
                 && !instance.pool().reportOf(instance).jobs().isEmpty();
     }
 
-    private static boolean hasDoubt(Instance instance) {
+    static boolean hasDoubt(Instance instance) {
         return instance.pool().reportOf(instance).questionsStart();
     }
 }

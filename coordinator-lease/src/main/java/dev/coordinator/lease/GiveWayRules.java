@@ -36,15 +36,28 @@ final class GiveWayRules {
         }
         Pool pool = holder.pool();
         List<BrokenPart> parts = failingParts(holder);
-        if (parts.isEmpty() || pool.pause().isPresent() || notBefore(pool).isAfter(context.now())) {
+        if (parts.isEmpty()
+                || pool.pause().isPresent()
+                || pool.failbackNotBefore().isAfter(context.now())) {
             return Optional.empty();
         }
         if (pool.giveWayMoves().hasEnded(context.now())) {
             forgetSuccessors(pool);
         }
-        return new Ranking(pool, context.now())
-                .chooseForGivingWay(context.idAllocator().rules())
+        return chooseSuccessor(context, holder, parts)
                 .map(successor -> start(context, holder, successor, held, parts.getFirst()));
+    }
+
+    /** A job that fails on a host with a doubt needn't wait for the pause or for its turn to get to a host without one. */
+    private static Optional<Instance> chooseSuccessor(ApplyContext context, Instance holder, List<BrokenPart> parts) {
+        Ranking ranking = new Ranking(holder.pool(), context.now());
+        RulesVersion rules = context.idAllocator().rules();
+        boolean blamesHost = rules.isAtLeast(RulesVersion.V11)
+                && DoubtRules.hasDoubt(holder)
+                && parts.stream().anyMatch(BrokenPart::isJob);
+        boolean isDue = !holder.pool().giveWayMoves().pauseEnd().isAfter(context.now());
+        return ranking.chooseForGivingWay(rules, other -> blamesHost && !DoubtRules.hasDoubt(other))
+                .or(() -> ranking.chooseForGivingWay(rules, _ -> isDue));
     }
 
     /** An instance that has given way keeps its place: a nightly job needs days to fail again. */

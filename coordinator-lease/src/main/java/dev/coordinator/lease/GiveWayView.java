@@ -31,7 +31,7 @@ public record GiveWayView(
                 parts,
                 !parts.isEmpty()
                         && new Ranking(pool, now)
-                                .chooseForGivingWay(RulesVersion.latest())
+                                .chooseForGivingWay(RulesVersion.latest(), _ -> true)
                                 .isPresent(),
                 Math.max(0, GiveWayRules.notBefore(pool).millisSince(now)),
                 now.millisSince(moves.last()) < RECENT_MILLIS ? latestMove(pool) : Optional.empty());

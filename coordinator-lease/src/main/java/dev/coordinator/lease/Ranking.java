@@ -113,8 +113,9 @@ final class Ranking implements Comparator<Instance> {
      * Successor of a primary that gives way: the fresh candidate that has waited longest. Not one that is among the failed
      * terms or would refuse the start, because all the work would then stop for one of its parts.
      */
-    Optional<Instance> chooseForGivingWay(RulesVersion rules) {
+    Optional<Instance> chooseForGivingWay(RulesVersion rules, Predicate<Instance> isWanted) {
         return candidates()
+                .filter(isWanted)
                 .filter(instance ->
                         instance.attributes().work().failingParts().isEmpty() || !rules.isAtLeast(RulesVersion.V11))
                 .filter(instance ->

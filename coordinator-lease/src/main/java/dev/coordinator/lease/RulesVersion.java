@@ -72,12 +72,12 @@ public enum RulesVersion {
     V10(10),
 
     /**
-     * The records of jobs and the requests for them have {@linkplain JobRoom room of their own}, and a primary can do
-     * without the records. An instance reports up to 1,000 jobs with their schedules, and needn't repeat them. A primary
-     * learns that it gives way, and that an operator has changed the checkpoints. A cordon outlasts the restart of an
-     * instance with a {@linkplain DefaultIds default id}. No primary gives way to an instance
-     * with a failing part. A development cluster can count its epochs from the clock.
-     * A {@link Precondition} can require that no operator has acted.
+     * The records of jobs, the requests for them and the checkpoints of a crontab's jobs have {@linkplain JobRoom room of
+     * their own}, and a primary can do without the records. An instance reports up to 1,000 jobs with their schedules, and
+     * needn't repeat them. A primary learns that it gives way, and that an operator has changed the checkpoints. A cordon
+     * outlasts the restart of an instance with a {@linkplain DefaultIds default id}. No primary gives way to an instance
+     * with a failing part. One with a doubt gives way for a job at once, to an instance without. A development cluster can
+     * count its epochs from the clock. A {@link Precondition} can require that no operator has acted.
      *
      * <p>A pool outwaits a lost cluster for at least the default TTL. The lease of a {@linkplain BareDuplicates bare client}
      * belongs to its address.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,45 @@ final class DoubtRulesTest {
         assertThat(checkIn("c", ReportedJobs.NONE, false).role()).isEqualTo(Role.DRAINING);
     }
 
+    @Test
+    void aJobThatFailsOnAHostInDoubtGoesToOneWithoutAtOnce() {
+        assertThat(failOn("a", DOUBT)).contains(new InstanceId("b"));
+        handOver("a", "b");
+        assertThat(failOn("b", DOUBT)).as("in the pause").isEmpty();
+
+        checkIn("c", ReportedJobs.NONE, false);
+
+        assertThat(failOn("b", DOUBT)).contains(new InstanceId("c"));
+    }
+
+    @Test
+    void aHostInDoubtStillGetsItsTurnAfterThePause() {
+        checkIn("c", ReportedJobs.NONE, false);
+        assertThat(failOn("a", DOUBT)).contains(new InstanceId("c"));
+        handOver("a", "c");
+        assertThat(failOn("c", ReportedJobs.NONE)).as("in the pause").isEmpty();
+
+        now += 60_000;
+        checkIn("b", DOUBT, false);
+
+        assertThat(failOn("c", ReportedJobs.NONE)).contains(new InstanceId("b"));
+    }
+
+    /** Returns the instance to which this primary gives way. */
+    private Optional<InstanceId> failOn(String primary, ReportedJobs report) {
+        WorkFacts failing = new WorkFacts(
+                OptionalLong.empty(), Optional.empty(), List.of(new WorkFacts.BrokenPart(true, "backup", "")));
+        checkIn(primary, report, false, failing);
+        return machine.view(POOL).orElseThrow().target();
+    }
+
+    private void handOver(String from, String to) {
+        checkIn(from, DOUBT, true);
+        assertThat(checkIn(to, to.equals("c") ? ReportedJobs.NONE : DOUBT, false)
+                        .role())
+                .isEqualTo(Role.PRIMARY);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"TERM_FAILED", "START_REFUSED"})
     void aFailbackWaitsUntilTheReportEnds(ReportedJobs.ProblemKind kind) {
@@ -128,6 +168,10 @@ final class DoubtRulesTest {
     }
 
     private CommandResult.CheckInResult checkIn(String id, ReportedJobs report, boolean releases) {
+        return checkIn(id, report, releases, WorkFacts.NONE);
+    }
+
+    private CommandResult.CheckInResult checkIn(String id, ReportedJobs report, boolean releases, WorkFacts work) {
         return (CommandResult.CheckInResult) apply(new Command.CheckIn(
                         POOL,
                         new InstanceId(id),
@@ -135,7 +179,9 @@ final class DoubtRulesTest {
                         List.of(),
                         0,
                         ++seq,
-                        InstanceAttributes.DEFAULT.withPriority("cba".indexOf(id)),
+                        InstanceAttributes.DEFAULT
+                                .withPriority("cba".indexOf(id))
+                                .withWork(work),
                         Command.ReportedEpoch.UNSPECIFIED,
                         releases,
                         true)
