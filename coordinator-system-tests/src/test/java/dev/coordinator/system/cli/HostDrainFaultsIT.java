@@ -60,7 +60,7 @@ class HostDrainFaultsIT {
         start(ClusterSpec.nodes(3).withSteadyLeader());
         int leader = cluster.nodes().awaitLeader();
         int carrier = isLeader ? leader : (leader + 1) % 3;
-        Process first = startDrain(cluster.nodes().api(carrier), "--timeout=2s");
+        Process first = startDrain(cluster.nodes().api(carrier));
 
         cluster.nodes().kill(carrier);
         work.finishStops();
@@ -82,7 +82,7 @@ class HostDrainFaultsIT {
         int leader = cluster.nodes().awaitLeader();
         int carrier = (leader + 1) % 3;
         Process drain =
-                startDrain(cluster.nodes().api(carrier) + "," + cluster.nodes().api(leader), "--timeout=10s");
+                startDrain(cluster.nodes().api(carrier) + "," + cluster.nodes().api(leader));
 
         cluster.nodes().process(carrier).signal(signal);
         work.finishStops();
@@ -138,11 +138,12 @@ class HostDrainFaultsIT {
     }
 
     /** Returns when the first primaries are stopping. */
-    private Process startDrain(String endpoints, String timeout) throws IOException {
+    private Process startDrain(String endpoints) throws IOException {
         work.holdStops();
         Process drain = cluster.start(
-                "drain.log", "drain", "--label=host=a", "--parallel=" + PARALLEL, "--endpoints=" + endpoints, timeout);
-        await("the first handovers").until(() -> work.stops.size() == PARALLEL);
+                "drain.log", "drain", "--label=host=a", "--parallel=" + PARALLEL, "--endpoints=" + endpoints, "--timeout=10s");
+        await("the first handovers").until(() -> work.stops.size() == PARALLEL || !drain.isAlive());
+        assertThat(work.stops).as(Files.readString(cluster.file("drain.log"))).hasSize(PARALLEL);
         return drain;
     }
 
