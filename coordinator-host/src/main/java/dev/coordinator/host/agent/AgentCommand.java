@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  coordctl agent --sockets /run/coordinator-agent",
             "  curl --unix-socket /run/coordinator-agent/http.sock -X POST \\",
-            "      http://localhost/v1/pools/billing/instances/a:checkIn",
+            "      http://localhost/v1/pools/billing/instances/$(uname -n):checkIn",
             "  coordctl --endpoints unix:/run/coordinator-agent/api.sock join billing b",
             "  coordctl agent --cycle-socket /var/run/cycle/api/api.sock \\",
             "      --pool billing --id billing-1",

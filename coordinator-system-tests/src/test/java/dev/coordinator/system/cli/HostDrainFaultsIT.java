@@ -141,7 +141,12 @@ class HostDrainFaultsIT {
     private Process startDrain(String endpoints) throws IOException {
         work.holdStops();
         Process drain = cluster.start(
-                "drain.log", "drain", "--label=host=a", "--parallel=" + PARALLEL, "--endpoints=" + endpoints, "--timeout=10s");
+                "drain.log",
+                "drain",
+                "--label=host=a",
+                "--parallel=" + PARALLEL,
+                "--endpoints=" + endpoints,
+                "--timeout=10s");
         await("the first handovers").until(() -> work.stops.size() == PARALLEL || !drain.isAlive());
         assertThat(work.stops).as(Files.readString(cluster.file("drain.log"))).hasSize(PARALLEL);
         return drain;
