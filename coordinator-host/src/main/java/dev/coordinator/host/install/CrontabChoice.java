@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Choice between the two meanings of {@code install --crontab} without other members: a member of an installed group, or a crontab
@@ -46,11 +45,10 @@ record CrontabChoice(Function<String, Optional<String>> terminal, InstalledGroup
             return installed.inPool(answer);
         }
         String freePool = pools.contains(ownPool) ? SharedPool.alternativeTo(ownPool) : ownPool;
-        throw new UsageException(Stream.concat(
-                        installed.all().stream()
-                                .map(group -> "If they must run where " + group.subject() + " runs, add: --pool "
-                                        + group.pool()),
-                        Stream.of("If they can run on any host, add: --pool-prefix " + freePool))
-                .collect(Collectors.joining("\n", question + " Nothing was changed.\n", "")));
+        String asMember = installed.all().stream()
+                .map(group -> " If they must run where " + group.subject() + " runs, add --pool " + group.pool() + ".")
+                .collect(Collectors.joining());
+        throw new UsageException(
+                question + asMember + " If they can run on any host, add --pool-prefix " + freePool + ".");
     }
 }

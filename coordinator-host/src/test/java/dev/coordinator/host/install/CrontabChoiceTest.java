@@ -53,9 +53,10 @@ final class CrontabChoiceTest {
         CrontabChoice choice = answering(Optional.ofNullable(answer));
 
         assertThatThrownBy(() -> choice.groupFor(JOBS, "orders/jobs"))
-                .hasMessageContainingAll("web.service runs, add: --pool orders/shop", "add: --pool-prefix orders/jobs");
+                .hasMessageContainingAll("web.service runs, add --pool orders/shop", "add --pool-prefix orders/jobs")
+                .hasMessageNotContaining("\n");
         assertThatThrownBy(() -> choice.groupFor(JOBS, "orders/shop"))
-                .hasMessageEndingWith("--pool-prefix orders/cron/shop");
+                .hasMessageEndingWith("--pool-prefix orders/cron/shop.");
     }
 
     @Test
