@@ -197,11 +197,20 @@ final class DefaultJobScheduler implements JobScheduler {
         followDeclarations(held);
         term.ifPresent(current -> current.update(snapshot.checkpoints()));
         reportAwaitedJob(isAskedToStepDown);
-        reportBrokenParts();
-        reportHang();
+        if (hasJobs() || !otherBrokenParts.equals(reportedParts)) {
+            reportBrokenParts();
+        }
+        if (!gate.running().isEmpty() || reportedHang.isPresent()) {
+            reportHang();
+        }
         if (!settled.isDone() && isSettled()) {
             settled.complete(null);
         }
+    }
+
+    /** A client may have thousands of memberships without a job, and updates each primary once a second. */
+    private boolean hasJobs() {
+        return term.isPresent() && term.get().hasJobs();
     }
 
     private void followRequests(boolean isAskedToStepDown) {
@@ -322,6 +331,9 @@ final class DefaultJobScheduler implements JobScheduler {
 
     /** Returns the time until a job is due or a time limit ends. A holder updates the scheduler each second in any case. */
     Optional<Duration> untilNextStep() {
+        if (!hasJobs() && gate.running().isEmpty()) {
+            return Optional.empty();
+        }
         return Stream.concat(
                         term.flatMap(JobTerm::untilNextDue).stream(),
                         gate.running().stream()

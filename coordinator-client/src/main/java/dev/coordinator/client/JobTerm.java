@@ -88,6 +88,10 @@ final class JobTerm {
         return epoch;
     }
 
+    boolean hasJobs() {
+        return !jobs.isEmpty();
+    }
+
     void declare(Map<String, DeclaredJob> declared) {
         declared.forEach((name, job) -> jobs.computeIfAbsent(name, _ -> new JobState(job)));
         jobs.forEach((name, state) -> state.declare(Optional.ofNullable(declared.get(name))));

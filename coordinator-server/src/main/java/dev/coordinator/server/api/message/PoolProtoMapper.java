@@ -1,5 +1,8 @@
 package dev.coordinator.server.api.message;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
@@ -40,6 +43,14 @@ import java.util.List;
 
 /** Converts pools, instances and changes to protobuf messages. */
 public final class PoolProtoMapper {
+
+    /** Most pools have the same settings, and their conversion costs as much as the rest of a pool. */
+    private static final LoadingCache<PoolSettings, dev.coordinator.v1.PoolSettings> CONVERTED_SETTINGS =
+            CacheBuilder.newBuilder()
+                    .maximumSize(100)
+                    .build(CacheLoader.from(
+                            settings -> SettingsFields.write(settings, dev.coordinator.v1.PoolSettings.newBuilder())
+                                    .build()));
 
     private PoolProtoMapper() {}
 
@@ -175,8 +186,7 @@ public final class PoolProtoMapper {
     }
 
     public static dev.coordinator.v1.PoolSettings settings(PoolSettings settings) {
-        return SettingsFields.write(settings, dev.coordinator.v1.PoolSettings.newBuilder())
-                .build();
+        return CONVERTED_SETTINGS.getUnchecked(settings);
     }
 
     private static dev.coordinator.v1.PoolSettings ownSettings(SettingsOverrides set) {

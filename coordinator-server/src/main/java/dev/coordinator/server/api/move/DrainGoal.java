@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.move;
 
 import dev.coordinator.lease.PoolView.InstanceView;
+import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.move.MovePlanner.JobCare;
 import dev.coordinator.server.api.query.LabelFilter;
 import dev.coordinator.v1.DrainStep;
@@ -36,7 +37,11 @@ final class DrainGoal implements MoveGoal {
 
     @Override
     public boolean concerns(InstanceView instance) {
-        return host.matches(instance) || host.hasDrained(instance);
+        if (isUndo) {
+            return host.hasDrained(instance);
+        }
+        boolean holdsLease = instance.role() == Role.PRIMARY || instance.role() == Role.DRAINING;
+        return host.matches(instance) && (holdsLease || !host.hasDrained(instance));
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  */
 public final class ReportLabels {
 
+    private static final String PREFIX = "coordinator/";
     private static final String INSTALLED = "coordinator/installed";
     private static final String STARTED_EPOCH = "coordinator/started-epoch";
     private static final String STILL_STARTING = "coordinator/still-starting";
@@ -48,6 +49,13 @@ public final class ReportLabels {
     }
 
     static HostReport read(InstanceAttributes attributes) {
+        if (!attributes.work().installed()
+                && attributes
+                        .labels()
+                        .subMap(PREFIX, PREFIX + Character.MAX_VALUE)
+                        .isEmpty()) {
+            return HostReport.getDefaultInstance(); // Of a library, as most instances in a long list are.
+        }
         Function<String, String> label = key -> attributes.labels().getOrDefault(key, "");
         String members = label.apply(MEMBERS).replaceFirst("^the group \\((.*)\\)$", "$1");
         HostReport.Builder host = HostReport.newBuilder()
