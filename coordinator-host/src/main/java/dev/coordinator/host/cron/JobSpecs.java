@@ -50,6 +50,9 @@ record JobSpecs(
 
     private static final String DEFAULT_SHELL = "/bin/sh";
 
+    /** A copy, because Java decodes its environment again at each access. */
+    private static final Map<String, String> INHERITED = Map.copyOf(System.getenv());
+
     /** Variables that identify a run. The crontab can't replace them. */
     private static final Pattern RESERVED =
             Pattern.compile("COORDINATOR_(POOL|INSTANCE|EPOCH|REASON|DUE|JOB|CHECKPOINT(_SCOPE)?)");
@@ -72,11 +75,12 @@ record JobSpecs(
         Map<String, Account> known = new HashMap<>();
         Map<String, JobSpec> specs = new LinkedHashMap<>();
         Map<String, String> reasons = new HashMap<>();
+        String place = placeOf(path);
         crontab.jobs().forEach((name, entry) -> {
             try {
                 Optional<Account> account =
                         entry.user().or(options::user).map(user -> known.computeIfAbsent(user, accounts));
-                specs.put(name, of(jobName(name), entry, account, path));
+                specs.put(name, of(jobName(name), entry, account, place));
             } catch (IllegalArgumentException e) {
                 reasons.put(name, String.valueOf(e.getMessage()));
             }
@@ -103,7 +107,7 @@ record JobSpecs(
         return JobReportLimits.lastOf(file.toAbsolutePath().normalize().toString(), JobReportLimits.MAX_FILE);
     }
 
-    private JobSpec of(String name, CrontabEntry entry, Optional<Account> account, Path path) {
+    private JobSpec of(String name, CrontabEntry entry, Optional<Account> account, String place) {
         Login login = login(entry, account);
         boolean isOwnUser = account.filter(Account::isOther).isEmpty();
         ProcessSpec process = ProcessSpec.job(
@@ -114,7 +118,7 @@ record JobSpecs(
                 daemons(entry));
         JobSource source = JobSource.newBuilder()
                 .setTitle(title(entry))
-                .setFile(placeOf(path))
+                .setFile(place)
                 .setLine(entry.line())
                 .build();
         return new JobSpec(
@@ -123,7 +127,7 @@ record JobSpecs(
                 source,
                 timeLimit(entry),
                 options.errorLines(),
-                LineNeeds.of(entry, account, accounts, System.getenv()));
+                LineNeeds.of(entry, account, accounts, INHERITED));
     }
 
     /** The job starts in its home directory. If the crontab sets HOME, that must exist. Some accounts have none. */
@@ -147,6 +151,6 @@ record JobSpecs(
     }
 
     private static Optional<String> inherited(String variable) {
-        return Optional.ofNullable(System.getenv(variable)).filter(value -> !value.isEmpty());
+        return Optional.ofNullable(INHERITED.get(variable)).filter(value -> !value.isEmpty());
     }
 }

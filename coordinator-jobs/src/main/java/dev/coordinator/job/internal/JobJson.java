@@ -31,8 +31,9 @@ final class JobJson {
         }
     }
 
+    /** A new job has no text yet, for which the parser would throw two exceptions. */
     static JsonObject object(String text) {
-        return JsonParser.parseString(text).getAsJsonObject();
+        return text.isEmpty() ? new JsonObject() : JsonParser.parseString(text).getAsJsonObject();
     }
 
     static String text(JsonObject json, String field) {
