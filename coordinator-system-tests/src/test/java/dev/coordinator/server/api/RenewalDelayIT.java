@@ -85,6 +85,7 @@ final class RenewalDelayIT {
 
         ObservedClient(String attemptTimeout) throws IOException {
             opened.add(node);
+            node.log.finalizeUpgrade(); // The application writes a checkpoint.
             node.pools()
                     .updatePoolSettings(UpdatePoolSettingsRequest.newBuilder()
                             .setPool(POOL)
