@@ -44,7 +44,7 @@ record LeaveProcessor(ApplyContext context, Pools pools) {
             return CommandResult.Rejected.of(
                     RejectionReason.INCARNATION_REQUIRED,
                     "incarnation",
-                    "set, because two clients use this id, and the other one may hold the lease",
+                    "set",
                     leave.incarnation().toString());
         }
         if (!leave.incarnation().isBare() && leave.seq() <= instance.seq()) {
