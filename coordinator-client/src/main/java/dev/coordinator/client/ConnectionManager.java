@@ -69,6 +69,7 @@ final class ConnectionManager {
     private Optional<ManagedChannel> probed = Optional.empty();
     private int position;
     private int failedAttempts;
+    private long servedCheckIns;
     private Duration streamRetry = FIRST_STREAM_RETRY;
     /** Whether the current connection has received a response: then its end alone is no outage. */
     private boolean currentHasResponded;
@@ -137,7 +138,13 @@ final class ConnectionManager {
     }
 
     void checkInSucceeded() {
+        servedCheckIns++;
         outages.checkInSucceeded(endpoint());
+    }
+
+    /** Of all memberships. */
+    long servedCheckIns() {
+        return servedCheckIns;
     }
 
     /** Probes the first node if that is due. Called right after a successful check-in, when there is most time. */

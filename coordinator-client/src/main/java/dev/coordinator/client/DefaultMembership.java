@@ -118,6 +118,7 @@ final class DefaultMembership
 
     private final EpochRegression epochRegression = new EpochRegression();
     private Optional<CheckInConnection> latestConnection = Optional.empty();
+    private long servedBeforeLatestRequest;
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
     private boolean isClosing;
@@ -934,8 +935,7 @@ final class DefaultMembership
     private void perform(Effect effect) {
         switch (effect) {
             case Effect.Send(MembershipRequest request) -> send(request);
-            case Effect.SwitchEndpoint(boolean timedOut) ->
-                latestConnection.ifPresent(connection -> connectionManager.reportUnresponsive(connection, timedOut));
+            case Effect.SwitchEndpoint(boolean timedOut) -> switchEndpoint(timedOut);
             case Effect.StartApplication(Epoch epoch) -> {
                 listenerNotifier.notifyPrimary(epoch);
                 taskRunners.forEach(runner -> runner.start(epoch));
@@ -980,9 +980,21 @@ final class DefaultMembership
         }
     }
 
+    /**
+     * A first check-in has little time, and may wait behind many others. If the node serves those, the client stays: at a new
+     * node, no membership could be nudged until its next check-in.
+     */
+    private void switchEndpoint(boolean timedOut) {
+        boolean servesOthers = connectionManager.servedCheckIns() > servedBeforeLatestRequest;
+        if (!timedOut || snapshot.registered() || !servesOthers) {
+            latestConnection.ifPresent(connection -> connectionManager.reportUnresponsive(connection, timedOut));
+        }
+    }
+
     private void send(MembershipRequest request) {
         CheckInConnection connection = connectionManager.current();
         latestConnection = Optional.of(connection);
+        servedBeforeLatestRequest = connectionManager.servedCheckIns();
         MembershipRequest sent = processDeclaration
                 .map(declaration ->
                         declaration.addTo(request, context.host().isUnixSocket().test(connectionManager.endpoint())))

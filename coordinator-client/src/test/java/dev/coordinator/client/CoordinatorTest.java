@@ -159,6 +159,30 @@ final class CoordinatorTest {
         }
     }
 
+    @Test
+    void aSlowFirstCheckInDoesNotMoveTheOthersAwayFromANodeThatServesThem() throws Exception {
+        try (FakeNode second = new FakeNode();
+                Coordinator coordinator = client.connect(node.endpoint(), second.endpoint())) {
+            node.script = request -> request.getPool().equals("slow")
+                    ? Optional.empty()
+                    : grant(7, 100_000).apply(request);
+            coordinator.join(Member.of("slow", "slow-1"));
+            node.nextCheckIn();
+            coordinator.join(MEMBER, listener);
+            assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
+            node.nextCheckIn();
+
+            client.advance(FIRST_TIMEOUT);
+            assertThat(node.nextCheckIn().getPool()).isEqualTo("slow");
+            assertThat(second.checkIns).isEmpty();
+
+            client.advance(FIRST_TIMEOUT);
+            assertThat(second.nextCheckIn().getPool())
+                    .as("when it serves no other")
+                    .isEqualTo("slow");
+        }
+    }
+
     /** Over a link that loses packets, it may come sooner than any new connection is established. */
     @Test
     void aLateResponseOfTheLastWorkingNodeCountsAfterSeveralSwitches() throws Exception {
