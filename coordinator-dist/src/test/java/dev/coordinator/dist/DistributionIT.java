@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,25 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DistributionIT {
 
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]+)(?:#[^)]*)?\\)");
-
-    /** Link targets that only the source tree contains. */
-    private static final Set<String> ONLY_IN_THE_SOURCE = Set.of(
-            "CONTRIBUTING.md",
-            "contributing/architecture.md",
-            "contributing/fault-runs.md",
-            "contributing/internals.md",
-            "contributing/release.md",
-            "contributing/reliability.md",
-            "coordinator-client",
-            "coordinator-gateway",
-            "coordinator-server",
-            "coordinator-cli",
-            "coordinator-dist",
-            "coordinator-lease/src/main/java/dev/coordinator/lease",
-            "coordinator-system-tests/src/test/openapi/check-in.ts",
-            "coordinator-server/src/test/resources/fuzz",
-            "coordinator-lease/src/test/resources/scenarios/README.txt",
-            "deploy/quickstart.sh");
 
     @TempDir
     private static Path scratch;
@@ -204,17 +184,13 @@ final class DistributionIT {
         try (Stream<Path> files = Files.walk(product.file(""))) {
             documents = files.filter(file -> file.toString().endsWith(".md")).toList();
         }
-        Path source = Path.of("..").toAbsolutePath().normalize();
         List<String> links = new ArrayList<>();
         List<String> broken = new ArrayList<>();
         for (Path document : documents) {
             for (String link : links(document)) {
                 Path target = document.resolveSibling(link).normalize();
-                Path name = product.file("").normalize().relativize(target);
-                boolean onlyInTheSource =
-                        ONLY_IN_THE_SOURCE.contains(name.toString()) && Files.exists(source.resolve(name));
                 links.add(link);
-                if (!Files.exists(target) && !onlyInTheSource) {
+                if (!Files.exists(target)) {
                     broken.add(document.getFileName() + " -> " + link);
                 }
             }
