@@ -301,7 +301,7 @@ final class InstallPlanner {
                     .crontabOf(group)
                     .filter(earlier -> !crontab.equals(Optional.of(earlier)))
                     .ifPresent(earlier -> plan.risk(List.of(new Risk(
-                            "dropped-crontab=" + earlier.name(),
+                            ManagedService.DROPPED_CRONTAB + earlier.name(),
                             "The group would lose its crontab " + earlier.name() + ", whose jobs would no longer run",
                             "Give --crontab " + earlier.base()
                                     + " and its options. A group has one crontab, which may be a directory"))));

@@ -10,6 +10,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.client.internal.WorkReporter;
+import dev.coordinator.client.internal.job.JobScheduler;
 import dev.coordinator.command.CommandContext;
 import dev.coordinator.command.ExitStatus;
 import dev.coordinator.command.UsageException;
@@ -107,6 +108,12 @@ final class RunExecution {
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
             Membership membership = join(coordinator, incarnation, supervisor, host);
             guard.reportStandIn(membership, alerts);
+            if (runConfig
+                    .service()
+                    .filter(group -> group.service().hasDroppedCrontab())
+                    .isPresent()) {
+                JobScheduler.of(membership).deleteUnusedRecords(_ -> true);
+            }
             StandbyMonitor standby = new StandbyMonitor(membership, incarnation);
             Runnable showRole = () -> unit.ifPresent(UnitNotifier::refresh);
             showRole.run();

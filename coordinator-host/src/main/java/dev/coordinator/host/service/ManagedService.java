@@ -19,6 +19,9 @@ public final class ManagedService {
 
     public static final String DECLARATIONS_SUFFIX = ".accepted";
 
+    /** The start of the declaration that the group loses its crontab. */
+    public static final String DROPPED_CRONTAB = "dropped-crontab=";
+
     private final String pool;
     private final List<GroupMember> members;
     private final Path root;
@@ -201,6 +204,15 @@ public final class ManagedService {
     public List<String> declarations() throws IOException {
         Path file = path(declarationsFile());
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    /** Whether the operator has taken the crontab out. A host that only lacks it may be half installed. */
+    public boolean hasDroppedCrontab() {
+        try {
+            return !hasCrontab && declarations().stream().anyMatch(name -> name.startsWith(DROPPED_CRONTAB));
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /** What {@code install} refuses until it is declared, and a running host reports. It may hang on a network file system. */

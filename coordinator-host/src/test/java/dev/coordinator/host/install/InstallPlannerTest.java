@@ -258,6 +258,17 @@ final class InstallPlannerTest {
     }
 
     @Test
+    void aGroupHasDroppedItsCrontabOnlyIfThatWasAccepted() throws IOException {
+        ManagedService web = host.service("--unit=web").inPool("orders/web");
+        carryOut(plan(installation(inspected(web).declaring(List.of("local-data=/srv")), "token")));
+        assertThat(web.hasDroppedCrontab()).isFalse();
+
+        carryOut(plan(installation(inspected(web).declaring(List.of("dropped-crontab=jobs")), "token")));
+        assertThat(web.hasDroppedCrontab()).isTrue();
+        assertThat(web.withCrontab(true).hasDroppedCrontab()).isFalse();
+    }
+
+    @Test
     void theCrontabOfAGroupDoesNotAlsoRunOnItsOwn() throws IOException {
         carryOut(plan(webWithCrontab("@daily true")));
 
