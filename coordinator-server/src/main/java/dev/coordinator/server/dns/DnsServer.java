@@ -36,6 +36,7 @@ import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,9 @@ public final class DnsServer implements AutoCloseable {
      * primary, and only SERVFAIL makes a resolver ask another node.
      */
     static final long MAX_STATE_AGE_MILLIS = 5_000;
+
+    /** CoreDNS passes SERVFAIL on to its client. It leaves only a node that hasn't responded within 2 s. */
+    static final Duration FAILURE_DELAY = Duration.ofMillis(2_250);
 
     private final DnsZone zone;
     private final Optional<AccessControl> access;
@@ -198,25 +202,28 @@ public final class DnsServer implements AutoCloseable {
     /** The own state is never used at once, so that a resolver that asks several nodes hears one with a quorum first. */
     private CompletableFuture<DnsAnswer> answer(PoolQuestion question) {
         CompletableFuture<DnsAnswer> answer = new CompletableFuture<>();
-        CompletableFuture<DnsAnswer> withoutLeader = new CompletableFuture<>();
         Future<?> patience = time.schedule(
                 LastKnownState.PATIENCE,
                 () -> LastKnownState.read(stateReader, question.pool(), question::read, found -> {
                     if (found.isPresent() && found.get().ageMillis() <= MAX_STATE_AGE_MILLIS) {
                         answer.complete(answer(
                                 question, found.get().result(), found.get().ageMillis()));
-                    } else {
-                        var _ = withoutLeader.thenAccept(answer::complete);
                     }
                 }));
+        Runnable fail = () -> answer.complete(DnsAnswer.without(Result.FAILED));
         long beganNanos = time.nanoTime();
         stateReader.readLinearizable(
                 question::read,
                 ReadCallback.of(
                         (_, found) -> answer.complete(
                                 answer(question, found, time.since(beganNanos).toMillis() + 1)),
-                        failure -> (failure == CommandFailure.NO_LEADER ? withoutLeader : answer)
-                                .complete(DnsAnswer.without(Result.FAILED))));
+                        failure -> {
+                            if (failure == CommandFailure.NO_LEADER) {
+                                var _ = time.schedule(FAILURE_DELAY, fail);
+                            } else {
+                                fail.run();
+                            }
+                        }));
         return answer.whenComplete((_, _) -> patience.cancel(false));
     }
 

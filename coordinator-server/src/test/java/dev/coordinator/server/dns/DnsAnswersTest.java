@@ -206,7 +206,9 @@ final class DnsAnswersTest {
         state.setAge(Optional.ofNullable(ageMillis).map(Duration::ofMillis));
         List<ByteBuf> responses = send(Dig.query(pool + ".primary.c.test", "A"));
 
-        time.advance(LastKnownState.PATIENCE);
+        time.advance(Duration.ofSeconds(2));
+        assertThat(responses).as("while CoreDNS still waits").isEmpty();
+        time.advance(DnsServer.FAILURE_DELAY);
 
         await().untilAsserted(() -> assertThat(responses).map(Dig::print).containsExactly("SERVFAIL"));
     }
