@@ -195,6 +195,9 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
+                    <!-- Parts of Netty and Guava that neither program uses. -->
+                    <exclude>%regex[io/netty/handler/(ipfilter|pcap|traffic|codec/(rtsp|serialization|socks|spdy))/.*]</exclude>
+                    <exclude>%regex[com/google/common/(eventbus|graph)/(?!SuccessorsFunction).*]</exclude>
                     <!-- Metadata that is wrong in the combined jar. -->
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/*.SF</exclude>

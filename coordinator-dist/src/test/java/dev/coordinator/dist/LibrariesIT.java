@@ -26,9 +26,11 @@ final class LibrariesIT {
 
     private static final String NATIVE = ".*\\.(so|a|dll|jnilib|dylib)";
 
-    /** What the build leaves out on purpose: the protos of Google's products. */
+    /** What the build leaves out on purpose: the protos of Google's products, and parts of Netty and Guava. */
     private static final String UNUSED =
-            "com/google/(?!api/(AnnotationsProto|[A-Za-z]*Http)|rpc/[^/]+$|protobuf/|common/|gson/|thirdparty/).*";
+            "com/google/(?!api/(AnnotationsProto|[A-Za-z]*Http)|rpc/[^/]+$|protobuf/|common/|gson/|thirdparty/).*"
+                    + "|io/netty/handler/(ipfilter|pcap|traffic|codec/(rtsp|serialization|socks|spdy))/.*"
+                    + "|com/google/common/(eventbus|graph)/.*";
 
     @TempDir
     private static Path scratch;
