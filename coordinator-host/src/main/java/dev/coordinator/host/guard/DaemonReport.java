@@ -79,13 +79,13 @@ public final class DaemonReport {
     }
 
     /** A daemon that the user has declared is only logged. */
-    public void add(LeftDaemon daemon, Daemons declaration) {
-        if (declaration == Daemons.KEEP) {
-            reporter.accept("As declared, " + daemon.describe() + " stays outside the lease.");
+    public void add(LeftDaemon daemon, ProcessSpec starter) {
+        if (starter.daemons() == Daemons.KEEP) {
+            reporter.accept(jobOf(starter) + "As declared, " + daemon.describe() + " stays outside the lease.");
             return;
         }
         alerts.accept(
-                "A daemon stays outside the lease, and can run on two hosts: " + daemon.describe()
+                jobOf(starter) + "A daemon stays outside the lease, and can run on two hosts: " + daemon.describe()
                         + ". Declare --daemons=stop or --daemons=keep, or in a crontab '# daemons: stop' or '# daemons: keep'.");
         remember(daemon);
     }
@@ -95,9 +95,15 @@ public final class DaemonReport {
      *
      * @param processAndReason as the guard reports them
      */
-    public void addStopped(String processAndReason) {
-        alerts.accept("Stopping the detached process " + SanitizedText.of(processAndReason)
+    public void addStopped(String processAndReason, ProcessSpec starter) {
+        alerts.accept(jobOf(starter) + "Stopping the detached process " + SanitizedText.of(processAndReason)
                 + ". If it is a daemon that should stay, declare --daemons=keep, or in a crontab '# daemons: keep'.");
+    }
+
+    /** All lines of a crontab share one log, and each needs its own declaration. */
+    private static String jobOf(ProcessSpec starter) {
+        String job = starter.environment().get(ProcessSpec.JOB_VARIABLE);
+        return job == null ? "" : "Job " + job + ": ";
     }
 
     private synchronized void remember(LeftDaemon daemon) {

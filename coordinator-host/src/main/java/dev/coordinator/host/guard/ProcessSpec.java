@@ -34,6 +34,9 @@ public record ProcessSpec(
 
     private static final String LINE = "COORDCTL_LINE";
 
+    /** Names the job, if the process is a line of a crontab. */
+    public static final String JOB_VARIABLE = "COORDINATOR_JOB";
+
     public ProcessSpec {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);

@@ -135,7 +135,7 @@ final class HostJobs implements JobSupply.JobReceiver, JobObserver {
         // The scope names its command, so that it doesn't apply to that of a coordctl which the job starts.
         return role == JobRole.PROGRAM
                 ? spec
-                : spec.with("COORDINATOR_JOB", job.name())
+                : spec.with(ProcessSpec.JOB_VARIABLE, job.name())
                         .with(
                                 CHECKPOINT_COMMAND + "_SCOPE",
                                 environment.get(CHECKPOINT_COMMAND) + ":" + JobSpec.checkpointScope(job.name()));

@@ -142,7 +142,7 @@ final class TermProcesses {
                 ? spec.service().get().prepare(guard, spec.environment(), term.stopTime())
                 : new GuardRequest(spec, term.stopTime());
         GuardedProcess.Listeners listeners = new GuardedProcess.Listeners(
-                term::wake, daemon -> daemons.add(daemon, spec.daemons()), daemons::addStopped);
+                term::wake, daemon -> daemons.add(daemon, spec), stopped -> daemons.addStopped(stopped, spec));
         GuardedProcess process = new GuardedProcess(guard, spec, term.currentDeadlines(), listeners, uptimeClock, time);
         try {
             records.add(process, request);
