@@ -31,7 +31,9 @@ final class EnvironmentSource {
                     "SITE",
                     "URLS",
                     "DUE",
+                    "JOB",
                     "CHECKPOINT",
+                    "CHECKPOINT_SCOPE",
                     "CONNECTION_FILE")
             .map(PREFIX::concat)
             .collect(Collectors.toUnmodifiableSet());

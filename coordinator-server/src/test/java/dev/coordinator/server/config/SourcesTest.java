@@ -85,6 +85,7 @@ final class SourcesTest {
         // Set by Kubernetes for services named coordinator and coordinator-http.
         "COORDINATOR_PORT, tcp://10.0.0.1:7400",
         "COORDINATOR_PORT, tcp://[fd00::1]:7400",
+        "COORDINATOR_CHECKPOINT_SCOPE, backup",
         "COORDINATOR_SERVICE_HOST, 10.0.0.1",
         "COORDINATOR_SERVICE_PORT, 7400",
         "COORDINATOR_SERVICE_PORT_GRPC, 7400",
