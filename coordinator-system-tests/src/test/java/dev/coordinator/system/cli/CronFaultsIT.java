@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("jobs")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("operations")
 final class CronFaultsIT {
 
     private static final int HOSTS = 3;

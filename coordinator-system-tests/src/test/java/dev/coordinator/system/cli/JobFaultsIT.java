@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * each kind, or {@code -Djobs.faults} in random order.
  */
 @Tag("jobs")
+@Tag("operations")
 final class JobFaultsIT {
 
     private static final String POOL = "ticks";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Leases are renewed every second, and expire only in tests that shorten them.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("operations")
 class RunIT {
 
     /** Long enough for a pause of the machine; an instance counts on nine tenths of it. */

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The jobs of the present clients run in a cluster that still has the rules and the leader of the latest release. */
+@Tag("operations")
 final class JobsInUpgradeIT {
 
     @TempDir

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * release had room for. They come from the checkout that {@code -Dupgrade.from} names. So do the POMs of the Java client,
  * which therefore runs with the gRPC, Netty and messages of its release.
  */
+@Tag("operations")
 final class ReleasedLibrariesIT {
 
     private static final Project PLAIN = new Project(Library.CLIENT, Versions.UNMANAGED);
