@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three nodes of etcd, by the program of that name in PATH, with its own defaults. */
+/** Three nodes of etcd, by the program of that name in PATH, with its own defaults and the snapshots of etcd 3.6. */
 final class EtcdNodes implements AutoCloseable {
 
     private static final int COUNT = 3;
@@ -60,7 +60,8 @@ final class EtcdNodes implements AutoCloseable {
                     "--advertise-client-urls=" + url(ports.get(node)),
                     "--listen-peer-urls=" + url(peers.get(node)),
                     "--initial-advertise-peer-urls=" + url(peers.get(node)),
-                    "--initial-cluster=" + cluster));
+                    "--initial-cluster=" + cluster,
+                    "--snapshot-count=10000"));
             tls.ifPresent(files -> command.addAll(tlsOptions(files)));
             ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
