@@ -59,8 +59,8 @@ public final class GuardedProcess {
     /** The earliest time to kill that a request to stop has named. */
     private long wantedKill = Long.MAX_VALUE;
 
-    /** The time to kill by the latest lease. */
-    private long leaseEnd;
+    /** How long the latest lease lets floating addresses live. */
+    private long addressEnd;
 
     /** Until then, the stop of a service may wait for its first command. */
     private long firstCommandEnd;
@@ -90,7 +90,7 @@ public final class GuardedProcess {
         this.spec = spec;
         this.deadlines = deadlines;
         this.lastStartAt = deadlines.stopAt();
-        this.leaseEnd = deadlines.killAt();
+        this.addressEnd = deadlines.addressEnd();
         this.listeners = listeners;
         this.uptimeClock = clock;
         this.time = time;
@@ -162,7 +162,7 @@ public final class GuardedProcess {
 
     private synchronized void sendStart(GuardPipes opened) {
         pipes = Optional.of(opened);
-        publishLeaseEnd();
+        publishAddressEnd();
         opened.send("start " + (wasAskedToStop ? "0 0" : deadlinesForGuard()));
     }
 
@@ -250,14 +250,14 @@ public final class GuardedProcess {
     }
 
     private void noteLease(StopDeadlines lease) {
-        if (isLater(lease.killAt(), leaseEnd)) {
-            leaseEnd = lease.killAt();
-            publishLeaseEnd();
+        if (isLater(lease.addressEnd(), addressEnd)) {
+            addressEnd = lease.addressEnd();
+            publishAddressEnd();
         }
     }
 
-    private void publishLeaseEnd() {
-        spec.service().ifPresent(service -> service.noteLeaseEnd(asUptime(leaseEnd)));
+    private void publishAddressEnd() {
+        spec.service().ifPresent(service -> service.noteAddressEnd(asUptime(addressEnd)));
     }
 
     private String deadlinesForGuard() {

@@ -128,6 +128,10 @@ public final class GuardedService {
         service.requireGate(plan);
     }
 
+    public boolean hasOnlyAddresses() {
+        return addresses.size() == plan.members().size();
+    }
+
     public String subject() {
         return service.subject();
     }
@@ -170,7 +174,7 @@ public final class GuardedService {
     }
 
     /** Tells the addresses how long they may live, in hundredths of a second of {@code /proc/uptime}. */
-    void noteLeaseEnd(long uptime) {
+    void noteAddressEnd(long uptime) {
         try {
             if (!addresses.isEmpty()) {
                 replace(leaseEnd, (uptime + "\n").getBytes(StandardCharsets.UTF_8));

@@ -231,8 +231,13 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, Duration pl
      *
      * @param stopAt in hundredths of a second of {@link UptimeClock}
      * @param killAt in the same unit; not before {@code stopAt}
+     * @param addressEnd when the kernel removes a floating address at the latest, if the guard has not done that
      */
-    public record StopDeadlines(long stopAt, long killAt) {
+    public record StopDeadlines(long stopAt, long killAt, long addressEnd) {
+
+        public StopDeadlines(long stopAt, long killAt) {
+            this(stopAt, killAt, killAt);
+        }
 
         public StopDeadlines {
             if (killAt < stopAt) {

@@ -17,6 +17,7 @@ import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.host.guard.DaemonReport;
 import dev.coordinator.host.guard.DisguisedWork;
+import dev.coordinator.host.guard.GuardedService;
 import dev.coordinator.host.guard.StopTimeBudget;
 import dev.coordinator.host.guard.UptimeClock;
 import dev.coordinator.host.run.RunExecution.RunConfig;
@@ -239,7 +240,10 @@ final class Supervisor implements PrimaryListener {
         if (budget.fitsInto(lease.get().remaining())) {
             served = grantedEpoch;
             Epoch epoch = lease.get().epoch();
-            TermStopTimes stopTimes = new TermStopTimes(runConfig.budgets(), budget, length, membership, epoch);
+            boolean hasOnlyAddresses =
+                    runConfig.service().map(GuardedService::hasOnlyAddresses).orElse(false);
+            TermStopTimes stopTimes =
+                    new TermStopTimes(runConfig.budgets(), hasOnlyAddresses, budget, length, membership, epoch);
             currentTerm = Optional.of(new PrimaryTerm(
                     this, termContext, membership, epoch, stopTimes, files, daemonReport.orElseThrow()));
         }

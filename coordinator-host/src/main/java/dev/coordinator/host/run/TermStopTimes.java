@@ -16,7 +16,17 @@ import java.util.Optional;
  */
 final class TermStopTimes {
 
+    /** What a TTL of 5 s leaves to its primary. A lease that is valid for less is short. */
+    private static final Duration USUAL_LEASE = Duration.ofMillis(4_500);
+
+    /** The kernel counts the lifetime of an address in whole seconds, and may be a second late. */
+    private static final long LIFETIME_SLACK = 200;
+
+    /** What the guard needs for a group without work to finish. */
+    private static final long ADDRESS_REMOVAL = 20;
+
     private final StopBudgets budgets;
+    private final boolean hasOnlyAddresses;
     private final Membership membership;
     private final Epoch epoch;
 
@@ -27,11 +37,13 @@ final class TermStopTimes {
     /** @param first fits the lease with which the term begins, and which has this length */
     TermStopTimes(
             StopBudgets budgets,
+            boolean hasOnlyAddresses,
             StopTimeBudget first,
             Optional<Duration> leaseLength,
             Membership membership,
             Epoch epoch) {
         this.budgets = budgets;
+        this.hasOnlyAddresses = hasOnlyAddresses;
         this.budget = first;
         this.leaseLength = leaseLength;
         this.membership = membership;
@@ -50,7 +62,17 @@ final class TermStopTimes {
             budgets.noteRenewal();
         }
         lastRemaining = remaining;
-        return remaining.map(time -> current.deadlines(now, time)).orElse(new StopDeadlines(now, now));
+        if (remaining.isEmpty()) {
+            return new StopDeadlines(now, now);
+        }
+        StopDeadlines usual = current.deadlines(now, remaining.get());
+        return leaseLength.orElse(USUAL_LEASE).compareTo(USUAL_LEASE) < 0 ? forShortLease(usual) : usual;
+    }
+
+    /** Leaves as much of the lease as possible for an election. The guard still removes an address within the lease. */
+    private StopDeadlines forShortLease(StopDeadlines usual) {
+        long stopAt = hasOnlyAddresses ? Math.max(usual.stopAt(), usual.killAt() - ADDRESS_REMOVAL) : usual.stopAt();
+        return new StopDeadlines(stopAt, usual.killAt(), usual.killAt() + LIFETIME_SLACK);
     }
 
     /** Time from TERM to KILL after a failure. */

@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * IP address that moves with its group. A unit runs the script {@code floating-ip}, which keeps giving it a lifetime that ends
- * within the lease. The guard removes it when all processes of the group have ended.
+ * IP address that moves with its group. The guard removes it when all processes of the group have ended. In case that fails, a
+ * unit runs the script {@code floating-ip}, which keeps giving it a lifetime that ends with the lease.
  */
 public final class FloatingAddress implements GroupMember {
 
     public static final String SCRIPT = "floating-ip";
 
-    /** With a shorter lease, no lifetime in whole seconds lasts from one renewal to the next. */
+    /** With a shorter lease, each election among the nodes would remove the address. */
     public static final Duration MIN_TTL = Duration.ofSeconds(3);
 
     static final String UNIT_PREFIX = "coordinator-ip-";

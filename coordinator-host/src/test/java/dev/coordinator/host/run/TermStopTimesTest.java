@@ -26,6 +26,7 @@ final class TermStopTimesTest {
     private Duration ownTime = Duration.ofSeconds(90);
     private LeaseTerms terms = LeaseTerms.UNKNOWN;
     private Duration remaining = Duration.ZERO;
+    private boolean hasOnlyAddresses;
 
     @Test
     void onlyAPlannedStopMayOutlastTheCurrentLease() {
@@ -93,6 +94,27 @@ final class TermStopTimesTest {
         assertThat(times.ofLease(0)).isEqualTo(new StopDeadlines(325, 425));
     }
 
+    @Test
+    void onlyTheAddressOfAShortLeaseMayOutlastIt() {
+        TermStopTimes times = begin(3);
+        assertThat(times.ofLease(0)).isEqualTo(new StopDeadlines(173, 245, 445));
+
+        renew(5);
+        assertThat(times.ofLease(0).addressEnd()).isEqualTo(425);
+
+        // The rest of a usual lease is no short lease.
+        remaining = Duration.ofSeconds(2);
+        assertThat(times.ofLease(0).addressEnd()).isEqualTo(175);
+    }
+
+    @Test
+    void aGroupWithOnlyAddressesUsesMoreOfAShortLease() {
+        hasOnlyAddresses = true;
+
+        assertThat(begin(3).ofLease(0)).isEqualTo(new StopDeadlines(225, 245, 445));
+        assertThat(begin(5).ofLease(0)).isEqualTo(new StopDeadlines(325, 425));
+    }
+
     private TermStopTimes begin(int ttlSeconds) {
         renew(ttlSeconds);
         StopBudgets budgets = new StopBudgets(Optional.empty(), () -> ownTime, settings, () -> settings, readings::add);
@@ -101,7 +123,7 @@ final class TermStopTimesTest {
                 new Class<?>[] {Membership.class, LeaseTerms.TermsProvider.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("lease") ? Optional.of(new Lease(EPOCH, remaining)) : terms);
-        return new TermStopTimes(budgets, budgets.known(), terms.length(), membership, EPOCH);
+        return new TermStopTimes(budgets, hasOnlyAddresses, budgets.known(), terms.length(), membership, EPOCH);
     }
 
     private void renew(int ttlSeconds) {

@@ -10,7 +10,7 @@ final class ShortLeases {
     /** What a TTL of 5 s leaves to its primary. A lease that is valid for less is short. */
     private static final long USUAL_VALID_MILLIS = 4_500;
 
-    /** What a primary should have left when it renews: 1.4 s for a floating address, and 1 s for an election. */
+    /** What a primary should have left when it renews: almost 2 s for an election, and the time to remove an address. */
     private static final long RESERVE_MILLIS = 2_400;
 
     /** More frequent renewals would cost the nodes much, and gain little time. */
