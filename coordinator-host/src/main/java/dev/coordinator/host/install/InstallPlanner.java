@@ -35,12 +35,16 @@ final class InstallPlanner {
     /** Within the limit of the backstop, and of the wait for the join. */
     private static final Duration LONGEST_STOP_BY_UNIT = Duration.ofSeconds(30);
 
-    /** What {@code coordctl-cron@.service} has for its jobs, and explains. */
+    /**
+     * What {@code coordctl-cron@.service} has for its jobs, and explains. With that {@code KillMode}, a late guard of the group
+     * outlives the unit, and needs its runtime folder to finish.
+     */
     private static final String JOBS_OF_GROUP = """
             [Unit]
             After=nss-user-lookup.target time-sync.target remote-fs.target autofs.service
             [Service]
             KillMode=process
+            RuntimeDirectoryPreserve=yes
             IgnoreSIGPIPE=false
             LimitNOFILE=65536
             """;

@@ -187,7 +187,7 @@ public final class ManagedService {
         return files;
     }
 
-    /** It exists while the unit of coordctl runs. */
+    /** It exists at least while the unit of coordctl runs. */
     String runtimeFolder() {
         return RUNTIME_FOLDERS + key() + "/";
     }
