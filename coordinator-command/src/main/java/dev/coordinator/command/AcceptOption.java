@@ -32,7 +32,7 @@ public final class AcceptOption {
     public void require(Collection<Risk> risks) {
         List<Risk> undeclared = undeclared(risks);
         if (!undeclared.isEmpty()) {
-            throw new UsageException(undeclared.stream().map(Risk::describe).collect(Collectors.joining("\n")));
+            throw new UsageException(undeclared.stream().map(Risk::describe).collect(Collectors.joining("; ")));
         }
     }
 

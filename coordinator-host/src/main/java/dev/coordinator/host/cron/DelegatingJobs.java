@@ -29,8 +29,12 @@ final class DelegatingJobs {
 
     void inspect(Crontab crontab) {
         risks = crontab.jobs().entrySet().stream()
-                .flatMap(job ->
-                        riskOf(CrontabSet.jobName(job.getKey()), job.getValue().command()).stream())
+                .flatMap(
+                        job -> riskOf(
+                                CrontabSet.jobName(job.getKey()),
+                                job.getValue().command(),
+                                job.getValue().variables())
+                                .stream())
                 .toList();
     }
 
@@ -42,7 +46,7 @@ final class DelegatingJobs {
     static Crontab withoutRefused(Crontab crontab, JobSpecs specs, List<String> declared, Set<String> ranBefore) {
         Map<String, String> reasons = new HashMap<>();
         crontab.jobs()
-                .forEach((name, entry) -> riskOf(specs.jobName(name), entry.command())
+                .forEach((name, entry) -> riskOf(specs.jobName(name), entry.command(), entry.variables())
                         .filter(risk -> !declared.contains(risk.name()) && !ranBefore.contains(specs.jobName(name)))
                         .ifPresent(risk -> reasons.put(
                                 name,
@@ -54,7 +58,12 @@ final class DelegatingJobs {
     /** Inspects the jobs, and reports those that aren't declared. The host's other risks stay in its report. */
     void report(Collection<JobSpec> jobs, List<String> declared, Membership membership) {
         risks = jobs.stream()
-                .flatMap(job -> riskOf(job.name(), job.process().commandText()).stream())
+                .flatMap(
+                        job -> riskOf(
+                                job.name(),
+                                job.process().commandText(),
+                                job.process().login().orElseThrow().variables())
+                                .stream())
                 .toList();
         List<String> undeclared = risks.stream()
                 .map(Risk::name)
@@ -67,8 +76,8 @@ final class DelegatingJobs {
         });
     }
 
-    private static Optional<Risk> riskOf(String job, String command) {
-        return DelegatedWork.riskOf(command)
+    private static Optional<Risk> riskOf(String job, String command, Map<String, String> variables) {
+        return DelegatedWork.riskOf(command, variables)
                 .map(risk -> new Risk(PREFIX + job, "Job " + job + ": " + risk.harm(), risk.alternative()));
     }
 }

@@ -3,12 +3,15 @@ package dev.coordinator.host.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class DelegatedWorkTest {
+
+    private static final Map<String, String> VARIABLES = Map.of("COMPOSE", "docker compose");
 
     @ParameterizedTest
     @CsvSource(delimiter = '#', quoteCharacter = '~', commentCharacter = '%', textBlock = """
@@ -20,6 +23,12 @@ final class DelegatedWorkTest {
             docker # docker exec db dump && docker run upload
             docker # ssh backup 'mkdir a; ls' || { docker start spare; }
             docker-compose # sudo -u shop docker-compose run --rm web rake
+            docker # cd /srv && $COMPOSE run --rm web rake
+            docker # cronic docker run report
+            docker # echo "done: $(docker run report)" >out
+            docker # flock /tmp/lock -c 'if true; then docker run report; fi'
+            docker # su - shop -c "docker start report"
+            docker-compose # "$HOME/my tools/docker-compose" up
             podman # TZ=UTC podman start -a report
             systemctl # sudo -u root systemctl start --wait orders.service
             systemctl # systemctl --user enable --now orders
@@ -27,7 +36,7 @@ final class DelegatedWorkTest {
             systemd-run # bash -ec "systemd-run --wait report"
             """)
     void theStartOfAContainerOrUnitIsARisk(String program, String command) {
-        assertThat(DelegatedWork.riskOf(command).orElseThrow().describe())
+        assertThat(DelegatedWork.riskOf(command, VARIABLES).orElseThrow().describe())
                 .startsWith("What " + program + " starts")
                 .endsWith("--accept delegated-work");
     }
@@ -48,12 +57,19 @@ final class DelegatedWorkTest {
                 "systemctl is-active start.service",
                 "systemctl enable orders",
                 "echo docker run",
+                "echo \"backup failed; docker restart needed\"",
+                "echo '$(docker run report)'",
+                "report # then docker restart app",
+                "pgrep -c 'docker run'",
+                "sshpass -f password ssh backup 'cd /srv && docker compose up -d'",
+                "sudo kubectl exec web -- service nginx restart",
+                "$COMPOSE exec web rake start",
                 "/opt/docker/report run",
                 "my-docker run",
                 "service-check web start"
             })
     void otherCommandsAreNone(String command) {
-        assertThat(DelegatedWork.riskOf(command)).isEmpty();
+        assertThat(DelegatedWork.riskOf(command, VARIABLES)).isEmpty();
     }
 
     @Test
@@ -69,7 +85,7 @@ final class DelegatedWorkTest {
     @ParameterizedTest
     @ValueSource(strings = {"a ", "sudo ", "docker -a b ", "ssh '", "(", "a/", "a=b "})
     void theLongestLineOfACrontabIsSearchedToItsEnd(String piece) {
-        assertThat(DelegatedWork.riskOf(piece.repeat(32_000 / piece.length()) + "; docker run a"))
+        assertThat(DelegatedWork.riskOf(piece.repeat(32_000 / piece.length()) + "; docker run a", VARIABLES))
                 .isPresent();
     }
 }
