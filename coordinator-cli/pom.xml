@@ -94,7 +94,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- src/build has the writer of the manual pages, which a build without tests needs too. No jar contains it. -->
+            <!-- src/build has the tools that a build without tests needs too. No jar contains them. -->
             <id>default-compile</id>
             <configuration>
               <compileSourceRoots>
@@ -145,6 +145,14 @@
             <configuration>
               <outputFile>${project.build.directory}/coordctl.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <excludes>
+                  <exclude>info.picocli:picocli</exclude>
+                </excludes>
+              </artifactSet>
+              <extraJars>
+                <extraJar>${project.build.directory}/picocli.jar</extraJar>
+              </extraJars>
               <filters>
                 <filter>
                   <!-- Only the part that certificates need, of nine megabytes. -->
@@ -187,9 +195,6 @@
                     <include>com/google/api/AnnotationsProto*</include>
                     <include>com/google/api/*Http*</include>
                     <include>com/google/rpc/*</include>
-                    <include>google/api/annotations.proto</include>
-                    <include>google/api/http*.proto</include>
-                    <include>google/rpc/*</include>
                   </includes>
                 </filter>
                 <filter>
@@ -197,7 +202,10 @@
                   <excludes>
                     <!-- Parts of Netty and Guava that neither program uses. -->
                     <exclude>%regex[io/netty/handler/(ipfilter|pcap|traffic|codec/(rtsp|serialization|socks|spdy))/.*]</exclude>
+                    <exclude>%regex[io/netty/handler/codec/compression/(Bzip2|FastLz|Lz).*]</exclude>
                     <exclude>%regex[com/google/common/(eventbus|graph)/(?!SuccessorsFunction).*]</exclude>
+                    <!-- The archive has these sources as files. -->
+                    <exclude>google/**</exclude>
                     <!-- Metadata that is wrong in the combined jar. -->
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/*.SF</exclude>
@@ -265,6 +273,41 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <id>help</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>dev.coordinator.cli.HelpWriter</argument>
+                <argument>${project.build.outputDirectory}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>picocli</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>dev.coordinator.cli.PicocliUpgrader</argument>
+                <argument>${project.build.directory}/picocli.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Class data sharing archive, which halves the time of a start: target/coordctl-*.jsa -->
             <id>archive</id>
             <phase>package</phase>
@@ -309,7 +352,9 @@
             <id>default-jar</id>
             <configuration>
               <excludes>
+                <exclude>**/HelpWriter.class</exclude>
                 <exclude>**/ManualPageWriter*.class</exclude>
+                <exclude>**/PicocliUpgrader.class</exclude>
               </excludes>
             </configuration>
           </execution>

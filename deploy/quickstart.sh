@@ -506,11 +506,7 @@ compile_application() {
 
 start_instance() {
   # shellcheck disable=SC2206 # A list of words.
-  local archive options=(-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable $instance_java_opts)
-  # The class archive of coordctl shortens the start.
-  for archive in "${client_jar%.jar}"-*.jsa; do
-    if [[ -f $archive ]]; then options+=("-XX:SharedArchiveFile=$archive"); fi
-  done
+  local options=(-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable $instance_java_opts)
   launch "$1" "$JAVA_HOME/bin/java" "${options[@]}" -Dio.netty.transport.noNative=true \
     -cp "$client_jar:classes" DemoInstance demo "$1" "$instance_endpoints"
 }

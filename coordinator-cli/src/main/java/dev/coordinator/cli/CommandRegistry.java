@@ -204,8 +204,7 @@ final class CommandRegistry {
 
     private static CommandLine group(Object parent, CliCommand... subcommands) {
         CommandLine group = new CommandLine(parent);
-        // A method reference to a class of picocli would exclude that class from the class archive.
-        Stream.of(subcommands).forEach(each -> group.addSubcommand(each));
+        Stream.of(subcommands).forEach(group::addSubcommand);
         return group;
     }
 

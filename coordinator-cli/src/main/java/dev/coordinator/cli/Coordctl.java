@@ -157,12 +157,19 @@ public record Coordctl(Environment environment) {
         }
     }
 
-    public static void main(String[] arguments) {
+    public static void main(String[] given) throws IOException {
         SilentLogging.configure();
         Environment environment = ProcessEnvironment.current();
         startBackgroundTasks(environment);
-        int status = new Coordctl(environment).run(InheritedProcessState.arguments(arguments));
-        System.exit(ProcessEnvironment.statusAfterOutput(status));
+        String[] arguments = InheritedProcessState.arguments(given);
+        Optional<String> help =
+                StoredHelp.askedFor(List.of(arguments), environment.layout().colours());
+        if (help.isEmpty()) {
+            System.exit(ProcessEnvironment.statusAfterOutput(new Coordctl(environment).run(arguments)));
+        }
+        environment.out().append(help.orElseThrow()).flush();
+        // System.exit would first start Java's logging.
+        Runtime.getRuntime().halt(ProcessEnvironment.statusAfterOutput(ExitStatus.OK.code()));
     }
 
     static void startBackgroundTasks(Environment environment) {

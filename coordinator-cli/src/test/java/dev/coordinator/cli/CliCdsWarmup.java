@@ -30,6 +30,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -52,10 +53,11 @@ final class CliCdsWarmup {
             new String[] {"pools", "-o", "json"},
             new String[] {"pause", "p"},
             new String[] {"doctor", "--observe", "1ms"},
-            new String[] {"complete", "--", "pool", "p"},
-            new String[] {"--help"});
+            new String[] {"complete", "--", "pool", "p"});
 
-    private static final String PACKAGES_OF_GROUPS = "dev\\.coordinator\\.cli\\.daemon\\.(group|service|guard|linux)";
+    private static final String PACKAGES_OF_GROUPS = "dev\\.coordinator\\.host\\.(group|service|guard|linux)";
+
+    private static final Duration CRONTAB_TIME = Duration.ofSeconds(8);
 
     private static final int DEPTH = 4;
 
@@ -67,7 +69,7 @@ final class CliCdsWarmup {
 
     private CliCdsWarmup() {}
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         SilentLogging.configure();
         Coordctl.startBackgroundTasks(ProcessEnvironment.current());
         Server node = serve(InsecureServerCredentials.create());
@@ -79,8 +81,8 @@ final class CliCdsWarmup {
         System.exit(0);
     }
 
-    /** Runs a command and a program over TLS, with temporary certificates. */
-    private static void runOverTls() throws IOException {
+    /** Runs a command, a program and a crontab over TLS, with temporary certificates. */
+    private static void runOverTls() throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("coordctl-training-");
         try {
             new Coordctl(ProcessEnvironment.current())
@@ -110,7 +112,7 @@ final class CliCdsWarmup {
                     "sleep",
                     "1");
             Preconditions.checkState(status == 0, "run has exited with %s", status);
-            node.shutdownNow();
+            startCrontab(connection, directory);
         } finally {
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -118,6 +120,16 @@ final class CliCdsWarmup {
                 }
             }
         }
+    }
+
+    /** It runs until this process ends. */
+    private static void startCrontab(String[] connection, Path directory) throws IOException, InterruptedException {
+        Path crontab = Files.writeString(directory.resolve("crontab"), "* * * * * * true\n");
+        String state = "--state-dir=" + directory.resolve("state");
+        Thread.ofPlatform()
+                .daemon()
+                .start(() -> run(connection, "cron", "--id=a", "--seconds", state, crontab.toString()))
+                .join(CRONTAB_TIME);
     }
 
     /** A group can't run without systemd. A class outside the archive costs each group's process more memory. */

@@ -1,6 +1,7 @@
 package dev.coordinator.cli;
 
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.JobPlan;
 import dev.coordinator.v1.LeaveResponse;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
@@ -23,6 +24,7 @@ record WarmupSession(StreamObserver<SessionResponse> responses) implements Strea
                     .setEpoch(1)
                     .setLeaseValidMs(100_000)
                     .setNextCheckInMs(300)
+                    .setJobPlan(JobPlan.getDefaultInstance())
                     .setPrimary(Primary.newBuilder().setInstanceId("a").setEpoch(1)));
         }
         responses.onNext(response.build());

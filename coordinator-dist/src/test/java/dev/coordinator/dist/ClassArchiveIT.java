@@ -24,6 +24,8 @@ final class ClassArchiveIT {
 
     private static final String OWN_CLASS_IS_SHARED = "dev.coordinator.cli.Coordctl source: shared objects file";
 
+    private static final String IS_SHARED = "picocli.CommandLine source: shared objects file";
+
     /** A line about a class of the training programs, which no release contains. */
     private static final String TRAINING_CLASS = ".*/(CliCdsWarmup|ServerCdsWarmup|Warmup[A-Z][a-z]+)\\b.*";
 
@@ -52,7 +54,9 @@ final class ClassArchiveIT {
                         && filesIn(cache, ".list").isEmpty());
         Path archive = filesIn(cache, ".jsa").get(0);
         assertThat(classesOfCoordctl("manual"))
-                .contains(OWN_CLASS_IS_SHARED, "picocli.CommandLine source: shared objects file");
+                .contains(OWN_CLASS_IS_SHARED, IS_SHARED)
+                .as("a class that `version` doesn't use, and that only a linked archive loads")
+                .contains("io.grpc.netty.NettyChannelBuilder source: shared objects file");
 
         for (Path writable : List.of(archive, cache, scratch)) {
             var before = Files.getPosixFilePermissions(writable);
@@ -99,7 +103,32 @@ final class ClassArchiveIT {
                 .isNotEmptyFile();
         assertThat(classesOfCoordctl("manual")).contains(OWN_CLASS_IS_SHARED);
 
+        assertStartsWithEachHeap("COORDCTL", "coordctl", "version");
+        for (String waiting : List.of("run", "cron", "agent")) {
+            assertThat(startWith("COORDCTL", "", "coordctl", waiting, "--quiet", "--debug", "--help"))
+                    .contains(IS_SHARED);
+        }
         assertStartsWithADamagedArchive("coordctl", "coordctl");
+    }
+
+    /** With too little room for the objects of the archive, Java would refuse to start. */
+    private void assertStartsWithEachHeap(String prefix, String... command) throws Exception {
+        for (String small : List.of("-XX:MaxRAM=256m", "-XX:MaxRAM=256m -Xmx64m", "-Xmx32m", "-XX:+UseG1GC -Xmx32m")) {
+            assertThat(startWith(prefix, small, command)).as(small).contains(IS_SHARED);
+        }
+        for (String own : List.of("-Xms4m", "-Xms64m -Xmn62m", "-Xmx14m", "-Xmx14680064")) {
+            assertThat(startWith(prefix, own, command)).as(own).doesNotContain(IS_SHARED);
+        }
+    }
+
+    /** Returns the classes that it has loaded. */
+    private String startWith(String prefix, String options, String... command) throws Exception {
+        Path classes = Files.createTempDirectory(scratch, "start").resolve("classes");
+        String[] installed = command.clone();
+        installed[0] = product.file("bin/" + command[0]).toString();
+        Ended ended = product.runWith(prefix + "_JAVA_OPTS=" + options + " -Xlog:class+load:" + classes, installed);
+        assertThat(ended.status()).as(options + ": " + ended.output()).isZero();
+        return Files.readString(classes);
     }
 
     /** Damages the archive next to the jars in several ways. Each would crash Java. */
@@ -139,6 +168,7 @@ final class ClassArchiveIT {
         Ended loading = product.runWith("COORDINATOR_JAVA_OPTS=-Xlog:class+load:stdout", server, "--version");
         assertThat(loading.output()).contains("dev.coordinator.server.node.Main source: shared objects file");
 
+        assertStartsWithEachHeap("COORDINATOR", "coordinator-server", "--version");
         assertStartsWithADamagedArchive("coordinator-server", "server");
     }
 
@@ -174,9 +204,9 @@ final class ClassArchiveIT {
                 "NOTIFY_SOCKET=" + scratch.resolve("systemd"), // As in a unit.
                 product.file(script).toString());
         assertThat(training.status()).as(training.output()).isZero();
-        // An archived lambda that refers to a class as old as those of picocli would exclude its own class.
+        // A line with @cp names the constants that the class has resolved. These include its lambdas.
         List<String> lines = Files.readAllLines(recorded).stream()
-                .filter(line -> !line.matches("#.*|@cp .*|@lambda-proxy .*picocli/.*"))
+                .filter(line -> !line.matches("#.*|@lambda-proxy .*"))
                 .filter(line -> !line.matches(TRAINING_CLASS))
                 .map(line -> line.replaceFirst(" id: .*", ""))
                 .distinct()

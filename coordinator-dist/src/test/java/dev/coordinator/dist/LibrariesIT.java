@@ -30,7 +30,11 @@ final class LibrariesIT {
     private static final String UNUSED =
             "com/google/(?!api/(AnnotationsProto|[A-Za-z]*Http)|rpc/[^/]+$|protobuf/|common/|gson/|thirdparty/).*"
                     + "|io/netty/handler/(ipfilter|pcap|traffic|codec/(rtsp|serialization|socks|spdy))/.*"
+                    + "|io/netty/handler/codec/compression/(Bzip2|FastLz|Lz).*"
                     + "|com/google/common/(eventbus|graph)/.*";
+
+    /** The build gives these classes a newer format. */
+    private static final String UPGRADED = "picocli/.*";
 
     @TempDir
     private static Path scratch;
@@ -55,7 +59,7 @@ final class LibrariesIT {
 
         assertThat(codeIn(Path.of("../coordinator-server/target/dist/lib")))
                 .hasSizeGreaterThan(10_000)
-                .filteredOn(entry -> !entry.getName().matches(NATIVE + "|" + UNUSED))
+                .filteredOn(entry -> !entry.getName().matches(NATIVE + "|" + UNUSED + "|" + UPGRADED))
                 .filteredOn(entry -> checksums.getOrDefault(entry.getName(), -1L) != entry.getCrc())
                 .as("classes that are missing or differ")
                 .isEmpty();

@@ -21,9 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Program that writes a class data sharing (CDS) archive for its own Java, class path and options.
+ * Program that writes a class data sharing (CDS) archive for its own Java, class path and options. Its
+ * classes are loaded and linked ahead of time, as in Java's AOT cache.
  *
- * <p>The classes come from a list in a jar, so no code of the product runs, and no port is opened.
+ * <p>The classes come from a list in a jar instead of a training run, so no code of the product runs, and no port is opened.
  */
 public final class ClassArchiveWriter {
 
@@ -162,7 +163,8 @@ public final class ClassArchiveWriter {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-Xlog:disable", "-Xshare:dump", "-XX:SharedClassListFile=" + list));
+        command.addAll(
+                List.of("-Xlog:disable", "-Xshare:dump", "-XX:+AOTClassLinking", "-XX:SharedClassListFile=" + list));
         command.addAll(List.of("-XX:SharedArchiveFile=" + draft, "-cp", System.getProperty("java.class.path")));
         Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

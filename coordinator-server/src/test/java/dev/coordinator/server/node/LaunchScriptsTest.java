@@ -347,7 +347,7 @@ final class LaunchScriptsTest {
                 .contains("-Xms192m -Xmx512m -XX:+UseSerialGC")
                 .doesNotContain("NewRatio", "-Xmn", "UsePerfData");
         assertThat(arguments("", variable, "-XX:+UnlockDiagnosticVMOptions -XX:+DebugNonSafepoints"))
-                .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval");
+                .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:ServiceThreadCleanupInterval");
     }
 
     @Test
@@ -403,7 +403,7 @@ final class LaunchScriptsTest {
     void aCommandThatWaitsStartsWithASmallHeapUnlessTheUserSizesIt(String command) throws Exception {
         assertThat(startOf("coordctl", Map.of(), "--endpoints", "n1:7400", command)
                         .get(0))
-                .containsPattern("-Xms[48]m")
+                .containsPattern("-Xms1[02]m")
                 .contains("-XX:TrimNativeHeapInterval=60000");
         assertThat(startOf("coordctl", Map.of("COORDCTL_JAVA_OPTS", "-Xmx6m"), command)
                         .get(0))
@@ -416,16 +416,16 @@ final class LaunchScriptsTest {
     void theHeapInAVariableOfJavaCountsForAnAgentButNotForRun(String variable) throws Exception {
         Map<String, String> heap = Map.of(variable, "-Xms256m -Xmn64m");
 
-        assertThat(startOf("coordctl", heap, "agent").get(0)).doesNotContain("-Xms8m", "-Xmn2m");
-        assertThat(startOf("coordctl", heap, "run").get(0)).contains("-Xms4m -Xmn1m");
+        assertThat(startOf("coordctl", heap, "agent").get(0)).doesNotContain("-Xms12m", "-Xmn2m");
+        assertThat(startOf("coordctl", heap, "run").get(0)).contains("-Xms10m -Xmn1m");
     }
 
     @Test
     void anIntervalInAVariableOfJavaCountsForAnAgent() throws Exception {
-        Map<String, String> interval = Map.of("JAVA_TOOL_OPTIONS", "-XX:GuaranteedSafepointInterval=1000");
+        Map<String, String> interval = Map.of("JAVA_TOOL_OPTIONS", "-XX:ServiceThreadCleanupInterval=1000");
 
         assertThat(startOf("coordctl", interval, "agent").get(0))
-                .doesNotContain("GuaranteedSafepointInterval")
+                .doesNotContain("ServiceThreadCleanupInterval")
                 .contains("-XX:AsyncDeflationInterval=60000");
     }
 
