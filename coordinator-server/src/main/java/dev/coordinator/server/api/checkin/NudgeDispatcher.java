@@ -60,8 +60,13 @@ public final class NudgeDispatcher {
                 case SEAT_TAKEN -> nudgePreviousIncarnation(change);
                 case CHECKPOINTS_CHANGED, JOB_STOP_REQUESTED ->
                     nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_JOB_REQUEST);
-                case GRANTED,
-                        DUAL_CLAIM,
+                case GRANTED -> {
+                    // The former primary then learns who has succeeded it.
+                    if (!change.from().equals(change.to())) {
+                        nudge(logIndex, change, change.from(), NudgeReason.NUDGE_REASON_DEPOSED);
+                    }
+                }
+                case DUAL_CLAIM,
                         POOL_CREATED,
                         POOL_REMOVED,
                         SETTINGS_CHANGED,

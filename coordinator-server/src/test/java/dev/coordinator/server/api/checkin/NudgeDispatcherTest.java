@@ -92,6 +92,14 @@ final class NudgeDispatcherTest {
     }
 
     @Test
+    void formerPrimaryIsNudgedWhenAnotherInstanceHasTheLease() {
+        publish(ChangeKind.GRANTED, ChangeCause.SWITCHOVER, Optional.of(B), Optional.of(B));
+        publish(ChangeKind.GRANTED, ChangeCause.SWITCHOVER, Optional.of(A), Optional.of(B));
+
+        assertThat(nudged).containsExactly("a " + NudgeReason.NUDGE_REASON_DEPOSED);
+    }
+
+    @Test
     void holderOfADeletedPoolIsNudged() {
         publish(ChangeKind.POOL_DELETED, ChangeCause.DELETED, Optional.of(A), Optional.empty());
 
