@@ -1,6 +1,7 @@
 package dev.coordinator.system.breadth;
 
 import dev.coordinator.system.harness.ClusterFixture;
+import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.jobs.JobClient;
 import dev.coordinator.system.jobs.JobClient.Program;
 import dev.coordinator.time.Time;
@@ -49,7 +50,7 @@ final class SwitchoverTimes {
     }
 
     void measure(Path folder) throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, 3)) {
+        try (ClusterFixture cluster = new ClusterFixture(folder, ClusterSpec.nodes(3))) {
             for (JobClient client : JobClient.values()) {
                 measure(client, client.build(cluster, ManyPools.class, Path.of("src/test/switchovers/many_pools")));
             }
