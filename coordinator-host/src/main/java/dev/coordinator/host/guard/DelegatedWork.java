@@ -28,7 +28,7 @@ public final class DelegatedWork {
     /** Programs that are followed by a command. */
     private static final Pattern WRAPPER =
             Pattern.compile("sudo|doas|runuser|env|exec|nice|ionice|nohup|setsid|time|timeout"
-                    + "|flock|ch?ronic|run-one|runitor|systemd-cat|xargs");
+                    + "|flock|ch?ronic|run-one|runitor|systemd-cat|xargs|find|busybox");
 
     /** Words that stand before the name of a program. */
     private static final Pattern PREFIX = Pattern.compile("(?s)if|then|else|do|[{!]|\\w+=.*");

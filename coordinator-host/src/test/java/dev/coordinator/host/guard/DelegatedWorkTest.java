@@ -25,6 +25,8 @@ final class DelegatedWorkTest {
             docker-compose # sudo -u shop docker-compose run --rm web rake
             docker # cd /srv && $COMPOSE run --rm web rake
             docker # cronic docker run report
+            docker # find /srv/inbox -name '*.csv' -exec docker run import {} +
+            docker # busybox sh -c "docker run report"
             docker # echo "done: $(docker run report)" >out
             docker # flock /tmp/lock -c 'if true; then docker run report; fi'
             docker # su - shop -c "docker start report"
@@ -53,6 +55,7 @@ final class DelegatedWorkTest {
                 "docker system prune -f",
                 "docker logs web | grep start",
                 "docker compose pull",
+                "find /var/lib/docker -name '*.log' -exec docker exec web rake start {} +",
                 "systemctl reload nginx",
                 "systemctl is-active start.service",
                 "systemctl enable orders",
