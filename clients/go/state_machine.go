@@ -699,7 +699,8 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	m.inFlight, m.failures, m.released = nil, 0, 0
 	m.due = now + a.nextCheckIn
 	m.patience.record(a.nextCheckIn, r.wait, now-r.sent)
-	m.planLongPoll(now, r, a.primary.Epoch != m.last.primary.Epoch)
+	hasNews := a.primary.Epoch != m.last.primary.Epoch
+	m.planLongPoll(now, r, hasNews)
 	m.last, m.failure, m.interval = a, "", m.due-r.sent
 	if r.wait > 0 && now-r.sent >= r.wait {
 		m.cuts = 0
@@ -747,6 +748,8 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.known = m.known || !challenged
 		if m.challenges == 1 {
 			m.due = now // proves at once that this run is alive
+		} else if !challenged && hasNews {
+			m.due = now
 		} else if !challenged {
 			m.due = shorter(m.due, m.listenAt)
 		}

@@ -549,7 +549,8 @@ class MembershipStateMachine:
         self.in_flight, self._failures, self._released = None, 0, 0
         self.due = now + response.next_check_in
         self._patience.record(response.next_check_in, min(request.wait, now - request.sent))
-        self._plan_long_poll(now, request, _epoch(response) != _epoch(self._response))
+        has_news = _epoch(response) != _epoch(self._response)
+        self._plan_long_poll(now, request, has_news)
         self._response, self.failure, self._interval = response, None, self.due - request.sent
         if request.wait and now - request.sent >= request.wait:
             self._cuts = 0
@@ -586,7 +587,7 @@ class MembershipStateMachine:
             if self._challenges == 1:
                 self.due = now  # proves at once that this run is alive
             elif not challenged:
-                self.due = min(self.due, self._listen_at)
+                self.due = now if has_news else min(self.due, self._listen_at)
         # A role of a later release grants nothing, and a lease that is held continues to its end.
         self._plan_return(now, request)
         if self._prompt or self._returning:  # prompt: the report has changed meanwhile
