@@ -4,6 +4,7 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.LeaseTerms;
+import dev.coordinator.common.work.ShortLease;
 import dev.coordinator.host.guard.StopBudgets;
 import dev.coordinator.host.guard.StopTimeBudget;
 import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
@@ -15,9 +16,6 @@ import java.util.Optional;
  * are hundredths of a second of the uptime. For one thread at a time.
  */
 final class TermStopTimes {
-
-    /** What a TTL of 5 s leaves to its primary. A lease that is valid for less is short. */
-    private static final Duration USUAL_LEASE = Duration.ofMillis(4_500);
 
     /** The kernel counts the lifetime of an address in whole seconds, and may be a second late. */
     private static final long LIFETIME_SLACK = 200;
@@ -66,7 +64,9 @@ final class TermStopTimes {
             return new StopDeadlines(now, now);
         }
         StopDeadlines usual = current.deadlines(now, remaining.get());
-        return leaseLength.orElse(USUAL_LEASE).compareTo(USUAL_LEASE) < 0 ? forShortLease(usual) : usual;
+        boolean isShort =
+                leaseLength.isPresent() && ShortLease.isShort(leaseLength.get().toMillis());
+        return isShort ? forShortLease(usual) : usual;
     }
 
     /** Leaves as much of the lease as possible for an election. The guard still removes an address within the lease. */

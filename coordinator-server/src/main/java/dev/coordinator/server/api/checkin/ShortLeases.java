@@ -1,14 +1,12 @@
 package dev.coordinator.server.api.checkin;
 
+import dev.coordinator.common.work.ShortLease;
 import dev.coordinator.lease.CommandResult.CheckInResult;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.Role;
 
 /** Earlier renewals for leases that might not outlast an election. No lease rule depends on this. */
 final class ShortLeases {
-
-    /** What a TTL of 5 s leaves to its primary. A lease that is valid for less is short. */
-    private static final long USUAL_VALID_MILLIS = 4_500;
 
     /** What a primary should have left when it renews: almost 2 s for an election, and the time to remove an address. */
     private static final long RESERVE_MILLIS = 2_400;
@@ -28,6 +26,7 @@ final class ShortLeases {
 
     /** Only the response to a primary tells the length of its lease. A draining one receives what is left of it. */
     private static boolean isShort(CheckInResult result) {
-        return result.role() == Role.PRIMARY && result.validity().validMillis() < USUAL_VALID_MILLIS;
+        return result.role() == Role.PRIMARY
+                && ShortLease.isShort(result.validity().validMillis());
     }
 }

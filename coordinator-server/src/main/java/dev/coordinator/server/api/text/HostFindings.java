@@ -123,6 +123,15 @@ record HostFindings(PoolView pool, FindingList found) {
         }
     }
 
+    /** Whether the pool has hosts, and the group of each has no other members than floating addresses. */
+    boolean moveOnlyAddresses() {
+        return !pool.hosts().isEmpty()
+                && pool.hosts().stream()
+                        .map(host -> WorkReports.hostOf(host.attributes()))
+                        .allMatch(host -> host.getMembersCount() > 0
+                                && host.getFloatingIpsList().containsAll(host.getMembersList()));
+    }
+
     private List<String> textsOfHosts(Function<HostReport, String> field) {
         List<String> texts = new ArrayList<>();
         for (InstanceView host : pool.hosts()) {

@@ -52,6 +52,11 @@ public final class PoolFindings {
     /** With a shorter lease, even an election on a LAN may take longer than the remaining lease. */
     private static final long SHORT_LEASE_MILLIS = 5_000;
 
+    /** A group without services needs almost no time to stop, so more of its lease is left for an election. */
+    private static final long SHORT_LEASE_OF_ADDRESSES_MILLIS = 3_000;
+
+    private static final String LONGER_LEASE_OPTION = "--lease-ttl " + exact(2 * SHORT_LEASE_MILLIS);
+
     /** Fraction of the lease. A smaller margin leaves no time to stop if two clock rates differ by a percent. */
     private static final double SMALL_MARGIN = 0.02;
 
@@ -515,6 +520,10 @@ public final class PoolFindings {
     private void checkSettings() {
         PoolSettings settings = pool.settings();
         Map<String, String> warnings = settingsWarnings(settings);
+        if (settings.leaseTtlMillis() >= SHORT_LEASE_OF_ADDRESSES_MILLIS
+                && new HostFindings(pool, found).moveOnlyAddresses()) {
+            warnings.remove(LONGER_LEASE_OPTION);
+        }
         if (pool.timingSource() != PoolView.TimingSource.OPERATOR
                 && pool.ownSettings().get(PoolSetting.DRAIN_TIMEOUT).isEmpty()) {
             warnings.remove(drainTimeoutOption(settings)); // The operator has chosen neither of its two values.
@@ -541,7 +550,7 @@ public final class PoolFindings {
         Map<String, String> warnings = new LinkedHashMap<>();
         if (settings.leaseTtlMillis() < SHORT_LEASE_MILLIS) {
             warnings.put(
-                    "--lease-ttl " + exact(2 * SHORT_LEASE_MILLIS),
+                    LONGER_LEASE_OPTION,
                     "lease_ttl is " + exact(settings.leaseTtlMillis())
                             + ": an election in the cluster may stop the primary");
         }

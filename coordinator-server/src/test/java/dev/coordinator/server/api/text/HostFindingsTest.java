@@ -264,6 +264,29 @@ final class HostFindingsTest {
         assertThat(checks().contains("members-differ")).isEqualTo(differs);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3000 | 10.0.0.1           | false
+            2000 | 10.0.0.1           | true
+            3000 | 10.0.0.1,a.service | true
+            3000 | ''                 | true
+            5000 | 10.0.0.1,a.service | false
+            """)
+    void onlyAGroupWithoutServicesMayHaveALeaseOfThreeSeconds(long ttlMillis, String members, boolean warns) {
+        HostReport.Builder host =
+                group().addAllMembers(Splitter.on(',').omitEmptyStrings().split(members));
+        host.addAllFloatingIps(host.getMembersList().stream().limit(1).toList());
+
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("admin"))
+                .checkIn(checkIn("orders", "a", 7, ++seq)
+                        .setLeaseTtlMs(ttlMillis)
+                        .setWork(WorkReport.newBuilder().setHost(host))
+                        .build());
+
+        assertThat(findings().stream().anyMatch(each -> each.getText().startsWith("lease_ttl is")))
+                .isEqualTo(warns);
+    }
+
     @Test
     void anImageThatOnlyOneHostReportsIsNoDifference() {
         describe("a", web("1", ""));
