@@ -53,6 +53,7 @@ record ClientJobTimes(BreadthTable table, DrawnInputs inputs) {
             for (JobClient client : List.of(JobClient.JAVA, JobClient.PYTHON)) {
                 new JobRecordTimes(table, inputs, client).measure(programs.get(client));
             }
+            new JobRecordTimes(table, inputs, JobClient.JAVA).measureMetrics(cluster);
         }
     }
 

@@ -37,6 +37,7 @@ record JobRecordTimes(BreadthTable table, DrawnInputs inputs, JobClient client) 
     private static final int SAMPLES = 4;
     private static final int RUNS_OF_A_RECORD = 10;
     private static final int RECORDS_OF_A_WRITE = 64;
+    private static final int POOLS_FOR_METRICS = 24;
     private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
     private record MeasuredPool(ClusterFixture cluster, String name, int jobs, JobJournal journal) {
@@ -53,6 +54,20 @@ record JobRecordTimes(BreadthTable table, DrawnInputs inputs, JobClient client) 
     void measure(Program program) throws Exception {
         measure(program, 1);
         measure(program, 1_000);
+    }
+
+    /** The first scrape counts the findings of all jobs, and the second shares that count. */
+    void measureMetrics(ClusterFixture cluster) throws Exception {
+        for (int number = 0; number < POOLS_FOR_METRICS; number++) {
+            String name = "scraped-" + number;
+            cluster.nodes().settings(name, 30_000, 120_000);
+            writeRecords(
+                    new MeasuredPool(cluster, name, 1_000, new JobJournal(cluster.file(name))), inputs.idleJobs(1_000));
+        }
+        for (String scrape : List.of("that counts the jobs", "within a minute after it")) {
+            table.row("a scrape " + scrape, "/metrics", count(POOLS_FOR_METRICS * 1_000, "record"))
+                    .time(() -> cluster.nodes().node(0).rest().text("/metrics"));
+        }
     }
 
     private void measure(Program program, int size) throws Exception {
