@@ -9,8 +9,8 @@ import dev.coordinator.host.startcheck.IdleListener;
 import dev.coordinator.host.startcheck.OtherPrimary;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
-import dev.coordinator.job.internal.PastRuns;
 import dev.coordinator.job.internal.PendingRequests;
+import dev.coordinator.job.internal.RecordWithRuns;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Job;
 import java.time.Duration;
@@ -180,10 +180,10 @@ final class SpreadJobs {
     }
 
     private String withoutRuns(String text) {
-        return JobRecord.parse(text)
-                .map(record -> PastRuns.parse(text)
+        return RecordWithRuns.parse(text)
+                .map(stored -> stored.history()
                         .withoutRuns()
-                        .addTo(record, time.instant().getEpochSecond()))
+                        .addTo(stored.record(), time.instant().getEpochSecond()))
                 .orElse(text);
     }
 

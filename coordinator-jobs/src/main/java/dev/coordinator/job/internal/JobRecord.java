@@ -145,20 +145,22 @@ public record JobRecord(
 
     /** Returns nothing if the text is not a record. Ignores unknown fields. */
     public static Optional<JobRecord> parse(String text) {
-        return ifValid(() -> {
-            JsonObject json = JobJson.object(text);
-            RunResult result =
-                    json.has("result") ? RunResult.parse(json.get("result").getAsString()) : RunResult.NONE;
-            require(json.has("next") && (result == RunResult.NONE || json.has("due")));
-            return new JobRecord(
-                    time(json, "next"),
-                    count(json, "epoch"),
-                    new LastRun(time(json, "due"), result, count(json, "repeats"), count(json, "failures")),
-                    new Tally(count(json, "missed"), time(json, "missedAt")),
-                    new Tally(count(json, "interrupted"), time(json, "interruptedAt")),
-                    json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE,
-                    new ZoneMark(time(json, "nextLocal"), time(json, "doneUntil")));
-        });
+        return ifValid(() -> of(JobJson.object(text)));
+    }
+
+    /** Call it in {@link JobJson#ifValid}. */
+    static JobRecord of(JsonObject json) {
+        RunResult result =
+                json.has("result") ? RunResult.parse(json.get("result").getAsString()) : RunResult.NONE;
+        require(json.has("next") && (result == RunResult.NONE || json.has("due")));
+        return new JobRecord(
+                time(json, "next"),
+                count(json, "epoch"),
+                new LastRun(time(json, "due"), result, count(json, "repeats"), count(json, "failures")),
+                new Tally(count(json, "missed"), time(json, "missedAt")),
+                new Tally(count(json, "interrupted"), time(json, "interruptedAt")),
+                json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE,
+                new ZoneMark(time(json, "nextLocal"), time(json, "doneUntil")));
     }
 
     private static UsedTimes usedTimes(JsonArray pairs) {

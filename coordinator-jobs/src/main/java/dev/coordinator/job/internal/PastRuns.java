@@ -78,7 +78,10 @@ public record PastRuns(List<PastRun> runs, Tally failed) {
 
     /** Returns the history in a record. A damaged field counts as missing, and doesn't invalidate the record. */
     public static PastRuns parse(String record) {
-        JsonObject json = ifValid(() -> JobJson.object(record)).orElseGet(JsonObject::new);
+        return of(ifValid(() -> JobJson.object(record)).orElseGet(JsonObject::new));
+    }
+
+    static PastRuns of(JsonObject json) {
         JsonArray runs = json.get("runs") instanceof JsonArray list ? list : new JsonArray();
         return new PastRuns(
                 ifValid(() -> runs.asList().stream()

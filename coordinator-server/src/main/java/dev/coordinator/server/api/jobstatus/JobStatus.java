@@ -8,6 +8,7 @@ import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.job.internal.PastRuns;
 import dev.coordinator.job.internal.PastRuns.PastRun;
 import dev.coordinator.job.internal.PendingRequests;
+import dev.coordinator.job.internal.RecordWithRuns;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.JobEvent;
 import dev.coordinator.lease.JobEvent.RunOutcome;
@@ -169,9 +170,9 @@ public record JobStatus(
             if (record == null) {
                 job.setResult(JobResult.JOB_RESULT_NONE);
             } else {
-                JobRecord.parse(record)
+                RecordWithRuns.parse(record)
                         .ifPresentOrElse(
-                                valid -> readRecord(valid, PastRuns.parse(record), isPaused), this::reportUnreadable);
+                                valid -> readRecord(valid.record(), valid.history(), isPaused), this::reportUnreadable);
             }
             job.setName(name).setPool(pool.name().value()).setPaused(isPaused).setRunRequested(requests.runNow());
             requests.currentPause()
