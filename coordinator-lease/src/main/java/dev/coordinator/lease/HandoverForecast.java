@@ -30,11 +30,13 @@ public final class HandoverForecast {
      * <p>Empty also if the lease or its switchover may reach its deadline first, because then every moment counts.
      */
     public Optional<Change> designationAfter(Command command) {
-        return holderThatStops(command)
-                .filter(holder -> holder.pool().leaseStateDeadline().isAfter(appliedBy))
-                .flatMap(holder -> new Ranking(holder.pool(), appliedBy)
-                        .chooseOther(holder)
-                        .map(successor -> designation(holder, successor)));
+        Instance holder = holderThatStops(command).orElse(null);
+        if (holder == null || !holder.pool().leaseStateDeadline().isAfter(appliedBy)) {
+            return Optional.empty();
+        }
+        return new Ranking(holder.pool(), appliedBy)
+                .chooseOther(holder)
+                .map(successor -> designation(holder, successor));
     }
 
     /** Returns the pool that a command concerns; empty if it concerns the whole cluster, or its handle is unknown. */
@@ -59,11 +61,13 @@ public final class HandoverForecast {
                 holder(checkIn.pool(), checkIn.instance(), checkIn.incarnation(), checkIn.seq())
                         .filter(holder -> releases(holder, checkIn)
                                 || hasStopped(holder, checkIn.reportedEpoch(), checkIn.attributes()));
-            case Command.Renewal(var handle, long seq, ReportedEpoch.None none) ->
-                idAllocator
-                        .instance(handle)
-                        .filter(sender -> sender.pool().isHeldBy(sender) && seq > sender.seq())
-                        .filter(holder -> hasStopped(holder, none, holder.attributes()));
+            case Command.Renewal(var handle, long seq, ReportedEpoch.None none) -> {
+                Instance sender = idAllocator.instance(handle).orElse(null);
+                if (sender == null || !sender.pool().isHeldBy(sender) || seq <= sender.seq()) {
+                    yield Optional.empty();
+                }
+                yield hasStopped(sender, none, sender.attributes()) ? Optional.of(sender) : Optional.empty();
+            }
             case Command.Renewal _,
                     Command.SetPoolSettings _,
                     Command.Conditional _,

@@ -175,7 +175,9 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
                 enqueue(
                         pendingCommand,
                         isRoutineUnsuitable(urgency) ? new Urgency(Urgency.SOON.period(), urgency.pool()) : urgency);
-                dispatch();
+                if (commandQueue.isReady()) {
+                    dispatch();
+                }
             }
         }
         if (!admitted) {

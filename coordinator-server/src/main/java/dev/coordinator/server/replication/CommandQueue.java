@@ -111,7 +111,9 @@ final class CommandQueue {
 
     void add(PendingCommand pendingCommand, Urgency urgency) {
         hasUrgent |= urgency.isNow();
-        urgency.pool().ifPresent(poolsOfRoutineRenewals::add);
+        if (urgency.pool().isPresent()) {
+            poolsOfRoutineRenewals.add(urgency.pool().get());
+        }
         SenderQueue senderQueue = senderQueues.computeIfAbsent(pendingCommand.quotaKey(), SenderQueue::new);
         if (senderQueue.queue.isEmpty()) {
             turns.add(senderQueue);
@@ -262,23 +264,24 @@ final class CommandQueue {
          * Completes the command. An exception of its callback is logged, and affects neither the log nor other commands.
          */
         void completed(long logIndex, CommandResult commandResult) {
-            runGuarded(() -> commandCallback.completed(logIndex, commandResult));
+            try {
+                commandCallback.completed(logIndex, commandResult);
+            } catch (RuntimeException e) {
+                logUnanswered(e);
+            }
         }
 
         /** Completes the command without a result, with the same protection. */
         void failed(CommandFailure commandFailure) {
-            runGuarded(() -> commandCallback.failed(commandFailure));
+            try {
+                commandCallback.failed(commandFailure);
+            } catch (RuntimeException e) {
+                logUnanswered(e);
+            }
         }
 
-        private void runGuarded(Runnable call) {
-            try {
-                call.run();
-            } catch (RuntimeException e) {
-                LOG.error(
-                        "event=caller-not-answered command={}",
-                        command.getClass().getSimpleName(),
-                        e);
-            }
+        private void logUnanswered(RuntimeException cause) {
+            LOG.error("event=caller-not-answered command={}", command.getClass().getSimpleName(), cause);
         }
 
         private static int estimateSize(Command command) {

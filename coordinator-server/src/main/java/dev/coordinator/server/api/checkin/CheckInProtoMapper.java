@@ -60,11 +60,12 @@ public record CheckInProtoMapper(String clusterId, CheckInJitter checkInJitter) 
         if (checkedIn.primary().isPresent()) {
             message.setPrimary(PoolProtoMapper.primary(checkedIn.primary().get()));
         }
-        checkedIn
-                .supersededBy()
-                .ifPresent(by -> message.setSupersededBy(Successor.newBuilder()
-                        .setIncarnation(by.incarnation().bits())
-                        .setAddress(by.address())));
+        if (checkedIn.supersededBy().isPresent()) {
+            var by = checkedIn.supersededBy().get();
+            message.setSupersededBy(Successor.newBuilder()
+                    .setIncarnation(by.incarnation().bits())
+                    .setAddress(by.address()));
+        }
         if (message.getEpoch() != 0 && message.getEpoch() != holdingEpoch) {
             // Also if there are none, so that the client can tell that from an old agent, which drops the field.
             message.setCheckpoints(Checkpoints.getDefaultInstance());
