@@ -49,7 +49,7 @@ final class HostFindingsTest {
                 folder,
                 AccessControlledNode.concat(
                         AccessControlledNode.with("a", "b", "reader", "ops", "admin", "hosts"),
-                        new String[] {"  - {to: [hosts], may: [check_in], pools: ['*'], instances: ['*']}"}));
+                        new String[] {"  - {to: [hosts], may: [check_in, set_lease_ttl], pools: ['*'], instances: ['*']}"}));
     }
 
     @AfterEach
@@ -273,11 +273,12 @@ final class HostFindingsTest {
             5000 | 10.0.0.1,a.service | false
             """)
     void onlyAGroupWithoutServicesMayHaveALeaseOfThreeSeconds(long ttlMillis, String members, boolean warns) {
+        guarded.node.log.finalizeUpgrade();
         HostReport.Builder host =
                 group().addAllMembers(Splitter.on(',').omitEmptyStrings().split(members));
         host.addAllFloatingIps(host.getMembersList().stream().limit(1).toList());
 
-        LeaseServiceGrpc.newBlockingStub(guarded.showing("admin"))
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
                 .checkIn(checkIn("orders", "a", 7, ++seq)
                         .setLeaseTtlMs(ttlMillis)
                         .setWork(WorkReport.newBuilder().setHost(host))
