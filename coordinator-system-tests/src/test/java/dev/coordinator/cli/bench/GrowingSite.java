@@ -27,8 +27,11 @@ final class GrowingSite {
     /** As the longest interval: instances check in when the cluster asks for it. */
     static final Duration AS_ASKED = Duration.ofHours(1);
 
-    /** Time over which the instances of one step start. */
-    private static final Duration RAMP = Duration.ofSeconds(30);
+    /** The instances of one step start over at least one check-in interval, so that their renewals are spread over it. */
+    private static final int MIN_RAMP_SECONDS = 30;
+
+    /** More would overload small nodes, which then hold the memory of failed connections. */
+    private static final int MAX_STARTS_PER_SECOND = 85;
 
     private final SiteInstance.Connector connector;
     private final List<Site> steps = new ArrayList<>();
@@ -84,7 +87,7 @@ final class GrowingSite {
                             "site-" + size + "-",
                             size - earlier,
                             ContenderNodes.COUNT,
-                            RAMP,
+                            Duration.ofSeconds(Math.max(MIN_RAMP_SECONDS, (size - earlier) / MAX_STARTS_PER_SECOND)),
                             AS_ASKED,
                             ConnectTurns.USUAL),
                     (instance, node, loop, listener) -> connector.connect(earlier + instance, node, loop, listener)));

@@ -46,7 +46,7 @@ final class SiteFigures {
     private static final Duration IDLE_WARM_UP = Duration.ofSeconds(60);
     private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("site.measured", 30));
 
-    /** On a slow machine, sites that grow at the same time need much longer than their ramp. */
+    /** On a slow machine, a site needs much longer than its ramp. */
     private static final Duration LONGEST_GROWTH = Duration.ofMinutes(6);
 
     private static final int SIZE_FOR_AWAITED_WRITES = 3_000;
@@ -118,10 +118,9 @@ final class SiteFigures {
     }
 
     private void growAndWarmUp(int instances) throws IOException, InterruptedException {
-        for (LoadedCluster cluster : clusters.values()) {
+        // One after the other: the handshakes of all would overload a slow machine.
+        for (LoadedCluster cluster : List.copyOf(clusters.values()).reversed()) {
             cluster.load().growTo(instances);
-        }
-        for (LoadedCluster cluster : clusters.values()) {
             await("all " + instances + " instances of " + cluster.contender())
                     .atMost(LONGEST_GROWTH)
                     .until(() -> cluster.load().count().served() == instances);
