@@ -8,7 +8,7 @@ public final class ShortLease {
 
     private ShortLease() {}
 
-    /** @param validMillis the TTL less the safety margin */
+    /** Takes the TTL less the safety margin. */
     public static boolean isShort(long validMillis) {
         return validMillis < USUAL_VALID_MILLIS;
     }
