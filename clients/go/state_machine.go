@@ -699,8 +699,8 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	m.inFlight, m.failures, m.released = nil, 0, 0
 	m.due = now + a.nextCheckIn
 	m.patience.record(a.nextCheckIn, r.wait, now-r.sent)
-	hasNews := a.primary.Epoch != m.last.primary.Epoch
-	m.planLongPoll(now, r, hasNews)
+	hasMoved := a.primary.Epoch != m.last.primary.Epoch
+	m.planLongPoll(now, r, hasMoved || a.role != m.last.role || a.reason != m.last.reason)
 	m.last, m.failure, m.interval = a, "", m.due-r.sent
 	if r.wait > 0 && now-r.sent >= r.wait {
 		m.cuts = 0
@@ -748,7 +748,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.known = m.known || !challenged
 		if m.challenges == 1 {
 			m.due = now // proves at once that this run is alive
-		} else if !challenged && hasNews {
+		} else if !challenged && hasMoved {
 			m.due = now
 		} else if !challenged {
 			m.due = shorter(m.due, m.listenAt)

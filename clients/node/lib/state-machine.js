@@ -462,8 +462,9 @@ class MembershipStateMachine {
     this.#failures = this.#released = 0;
     this.due = now + response.nextCheckIn;
     this.#patience.record(response.nextCheckIn, Math.min(request.wait, now - request.sent));
-    const hasNews = response.primary?.epoch !== this.#response?.primary?.epoch;
-    this.#planLongPoll(now, request, hasNews);
+    const last = this.#response;
+    const hasMoved = response.primary?.epoch !== last?.primary?.epoch;
+    this.#planLongPoll(now, request, hasMoved || response.role !== last?.role || response.reason !== last?.reason);
     this.#response = response;
     this.failure = null;
     this.#interval = this.due - request.sent;
@@ -505,7 +506,7 @@ class MembershipStateMachine {
         if (this.#challenges === 1) {
           this.due = now; // proves at once that this run is alive
         } else if (!challenged) {
-          this.due = hasNews ? now : Math.min(this.due, this.#listenAt);
+          this.due = hasMoved ? now : Math.min(this.due, this.#listenAt);
         }
         break;
       default: // A role of a later release grants nothing, and a lease that is held continues to its end.

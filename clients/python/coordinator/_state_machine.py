@@ -549,8 +549,9 @@ class MembershipStateMachine:
         self.in_flight, self._failures, self._released = None, 0, 0
         self.due = now + response.next_check_in
         self._patience.record(response.next_check_in, min(request.wait, now - request.sent))
-        has_news = _epoch(response) != _epoch(self._response)
-        self._plan_long_poll(now, request, has_news)
+        last = self._response or response
+        has_moved = _epoch(response) != _epoch(self._response)
+        self._plan_long_poll(now, request, has_moved or response.role != last.role or response.reason != last.reason)
         self._response, self.failure, self._interval = response, None, self.due - request.sent
         if request.wait and now - request.sent >= request.wait:
             self._cuts = 0
@@ -587,7 +588,7 @@ class MembershipStateMachine:
             if self._challenges == 1:
                 self.due = now  # proves at once that this run is alive
             elif not challenged:
-                self.due = now if has_news else min(self.due, self._listen_at)
+                self.due = now if has_moved else min(self.due, self._listen_at)
         # A role of a later release grants nothing, and a lease that is held continues to its end.
         self._plan_return(now, request)
         if self._prompt or self._returning:  # prompt: the report has changed meanwhile
