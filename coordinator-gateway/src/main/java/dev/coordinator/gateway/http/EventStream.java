@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.flush.FlushConsolidationHandler;
 
 /**
  * Response that is a stream of server-sent events, until one side closes the connection. Used in the event loop of the
@@ -41,6 +42,8 @@ final class EventStream {
         if (version.equals(HttpVersion.HTTP_1_1)) {
             head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
+        // Events that are ready together then share one system call.
+        channel.pipeline().addLast(new FlushConsolidationHandler(WatchEventQueue.TURN, true));
         var _ = channel.write(head);
     }
 
