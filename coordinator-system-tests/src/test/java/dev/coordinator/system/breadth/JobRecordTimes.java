@@ -8,12 +8,14 @@ import com.google.common.collect.Lists;
 import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.system.breadth.BreadthTable.Row;
 import dev.coordinator.system.harness.ClusterFixture;
+import dev.coordinator.system.harness.NodeHttp;
 import dev.coordinator.system.jobs.JobClient;
 import dev.coordinator.system.jobs.JobClient.Program;
 import dev.coordinator.system.jobs.JobJournal;
 import dev.coordinator.system.jobs.JobJournal.Entry;
 import dev.coordinator.system.jobs.JobJournal.Step;
 import dev.coordinator.system.jobs.ScheduledJob;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.GetJobRequest;
 import dev.coordinator.v1.GetPoolRequest;
@@ -38,6 +40,7 @@ record JobRecordTimes(BreadthTable table, DrawnInputs inputs, JobClient client) 
     private static final int RUNS_OF_A_RECORD = 10;
     private static final int RECORDS_OF_A_WRITE = 64;
     private static final int POOLS_FOR_METRICS = 24;
+    private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(15);
     private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
     private record MeasuredPool(ClusterFixture cluster, String name, int jobs, JobJournal journal) {
@@ -56,7 +59,7 @@ record JobRecordTimes(BreadthTable table, DrawnInputs inputs, JobClient client) 
         measure(program, 1_000);
     }
 
-    /** The first scrape counts the findings of all jobs, and the second shares that count. */
+    /** The first scrape waits for the count of all findings. The later ones include one that begins the next count. */
     void measureMetrics(ClusterFixture cluster) throws Exception {
         for (int number = 0; number < POOLS_FOR_METRICS; number++) {
             String name = "scraped-" + number;
@@ -64,9 +67,12 @@ record JobRecordTimes(BreadthTable table, DrawnInputs inputs, JobClient client) 
             writeRecords(
                     new MeasuredPool(cluster, name, 1_000, new JobJournal(cluster.file(name))), inputs.idleJobs(1_000));
         }
-        for (String scrape : List.of("that counts the jobs", "within a minute after it")) {
-            table.row("a scrape " + scrape, "/metrics", count(POOLS_FOR_METRICS * 1_000, "record"))
-                    .time(() -> cluster.nodes().node(0).rest().text("/metrics"));
+        String size = count(POOLS_FOR_METRICS * 1_000, "record");
+        NodeHttp node = cluster.nodes().node(0).rest();
+        table.row("first scrape", "/metrics", size).time(() -> node.text("/metrics"));
+        for (int sample = 0; sample < 5; sample++) {
+            Time.system().sleep(SCRAPE_INTERVAL);
+            table.row("later scrapes", "/metrics", size).time(() -> node.text("/metrics"));
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Counter of the findings about jobs, for the metrics. A count reads the record of every job. So the more jobs there are,
- * the longer scrapes share one count. Thread-safe.
+ * the longer scrapes share one count. Regular scrapes don't wait for the next one. Thread-safe.
  */
 final class JobFindingCounter {
 
@@ -26,20 +26,30 @@ final class JobFindingCounter {
 
     private final Consumer<JobFindingCount> metrics;
     private final Time time;
-    private volatile long validUntilNanos;
+    private volatile long validNanos;
+    private volatile long countedNanos;
 
     JobFindingCounter(Consumer<JobFindingCount> metrics, Time time) {
         this.metrics = metrics;
         this.time = time;
-        this.validUntilNanos = time.nanoTime();
+        this.countedNanos = time.nanoTime();
     }
 
-    /** Counts again, unless the last count is still valid. Runs {@code then} afterwards, also after a failure. */
+    /** Counts again, unless the last count is still valid. Runs {@code then} when one is recent, or has failed. */
     void refresh(StateReader reader, Runnable then) {
-        if (time.nanoTime() - validUntilNanos < 0) {
+        long age = time.nanoTime() - countedNanos;
+        if (age < validNanos) {
             then.run();
-            return;
+        } else if (age < 2 * validNanos) {
+            countedNanos = time.nanoTime(); // Later scrapes begin no further count.
+            then.run();
+            count(reader, () -> {});
+        } else {
+            count(reader, then);
         }
+    }
+
+    private void count(StateReader reader, Runnable then) {
         JobFindingCount count = new JobFindingCount();
         AtomicInteger jobs = new AtomicInteger();
         Predicate<PoolView> visitor = pool -> {
@@ -52,7 +62,8 @@ final class JobFindingCounter {
         };
         Runnable done = () -> {
             metrics.accept(count);
-            validUntilNanos = time.nanoTime() + Math.min(VALID_PER_JOB.toNanos() * jobs.get(), MAX_VALID.toNanos());
+            validNanos = Math.min(VALID_PER_JOB.toNanos() * jobs.get(), MAX_VALID.toNanos());
+            countedNanos = time.nanoTime();
             then.run();
         };
         new JobScan(reader, "", visitor, done, _ -> then.run()).after(Optional.empty());

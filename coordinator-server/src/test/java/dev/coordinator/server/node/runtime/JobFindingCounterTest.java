@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class JobFindingCounterTest {
 
@@ -31,12 +33,7 @@ final class JobFindingCounterTest {
     @Test
     void scrapesShareACountForThreeMillisecondsPerJob() {
         scrape();
-        state.apply(new Command.UpdateCheckpoints(
-                new PoolName("billing"),
-                new TreeMap<>(Map.of("job/one", "{}", "job/two", "{}")),
-                false,
-                Requester.NONE,
-                Optional.empty()));
+        addTwoJobs();
         scrape();
         time.advance(Duration.ofMillis(5));
         scrape();
@@ -47,6 +44,29 @@ final class JobFindingCounterTest {
 
         assertThat(counts).hasSize(3);
         assertThat(scrapes).hasValue(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 1", "11, 1", "12, 2"})
+    void aScrapeWaitsForTheNextCountOnlyIfTheLastIsOld(long ageMillis, int countsAtResponse) {
+        addTwoJobs();
+        scrape();
+        time.advance(Duration.ofMillis(ageMillis));
+        List<Integer> responses = new ArrayList<>();
+
+        counter.refresh(state, () -> responses.add(counts.size()));
+
+        assertThat(responses).containsExactly(countsAtResponse);
+        assertThat(counts).hasSize(2);
+    }
+
+    private void addTwoJobs() {
+        state.apply(new Command.UpdateCheckpoints(
+                new PoolName("billing"),
+                new TreeMap<>(Map.of("job/one", "{}", "job/two", "{}")),
+                false,
+                Requester.NONE,
+                Optional.empty()));
     }
 
     private void scrape() {
