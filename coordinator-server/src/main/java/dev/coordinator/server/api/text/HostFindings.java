@@ -79,6 +79,10 @@ record HostFindings(PoolView pool, FindingList found) {
 
     /** The findings that come from a {@link HostReport}. */
     void checkReports(long wallMillis) {
+        if (pool.hosts().stream()
+                .allMatch(host -> WorkReports.hostOf(host.attributes()).equals(HostReport.getDefaultInstance()))) {
+            return; // Libraries report no host.
+        }
         checkStartOfGroup(wallMillis);
         MixedWork.among(pool.hosts())
                 .ifPresent(text -> found.problem(
@@ -123,13 +127,12 @@ record HostFindings(PoolView pool, FindingList found) {
         }
     }
 
-    /** Whether the pool has hosts, and the group of each has no other members than floating addresses. */
+    /** Whether each live instance is a group with no other members than floating addresses. */
     boolean moveOnlyAddresses() {
-        return !pool.hosts().isEmpty()
-                && pool.hosts().stream()
-                        .map(host -> WorkReports.hostOf(host.attributes()))
-                        .allMatch(host -> host.getMembersCount() > 0
-                                && host.getFloatingIpsList().containsAll(host.getMembersList()));
+        return pool.hosts().stream()
+                .map(host -> WorkReports.hostOf(host.attributes()))
+                .allMatch(host ->
+                        host.getMembersCount() > 0 && host.getFloatingIpsList().containsAll(host.getMembersList()));
     }
 
     private List<String> textsOfHosts(Function<HostReport, String> field) {

@@ -24,10 +24,12 @@ import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.WorkKind;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -453,14 +455,13 @@ public final class PoolFindings {
      * @param areRunsShown whether the reader sees the last runs beside the findings, and needs no command for them
      */
     private void checkJobs(List<JobStatus> jobs, boolean areRunsShown) {
-        for (JobTrouble trouble : JobTrouble.values()) {
+        Set<JobTrouble> troubles = EnumSet.noneOf(JobTrouble.class);
+        jobs.forEach(job -> troubles.addAll(job.troubles().keySet()));
+        for (JobTrouble trouble : troubles) {
             List<JobStatus> affected = jobs.stream()
                     .filter(job -> job.troubles().containsKey(trouble))
                     .sorted(Comparator.comparing(job -> !job.ofLastRun().contains(trouble)))
                     .toList();
-            if (affected.isEmpty()) {
-                continue;
-            }
             String text = affected.stream()
                             .limit(3)
                             .map(job -> job.troubles().get(trouble))
@@ -520,7 +521,8 @@ public final class PoolFindings {
     private void checkSettings() {
         PoolSettings settings = pool.settings();
         Map<String, String> warnings = settingsWarnings(settings);
-        if (settings.leaseTtlMillis() >= SHORT_LEASE_OF_ADDRESSES_MILLIS
+        if (warnings.containsKey(LONGER_LEASE_OPTION)
+                && settings.leaseTtlMillis() >= SHORT_LEASE_OF_ADDRESSES_MILLIS
                 && new HostFindings(pool, found).moveOnlyAddresses()) {
             warnings.remove(LONGER_LEASE_OPTION);
         }
