@@ -48,8 +48,9 @@ final class HostFindingsTest {
         guarded = new AccessControlledNode(
                 folder,
                 AccessControlledNode.concat(
-                        AccessControlledNode.with("a", "b", "reader", "ops", "admin", "hosts"),
-                        new String[] {"  - {to: [hosts], may: [check_in, set_lease_ttl], pools: ['*'], instances: ['*']}"}));
+                        AccessControlledNode.with("a", "b", "reader", "ops", "admin", "hosts"), new String[] {
+                            "  - {to: [hosts], may: [check_in, set_lease_ttl], pools: ['*'], instances: ['*']}"
+                        }));
     }
 
     @AfterEach
