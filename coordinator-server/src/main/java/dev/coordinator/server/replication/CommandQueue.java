@@ -111,9 +111,7 @@ final class CommandQueue {
 
     void add(PendingCommand pendingCommand, Urgency urgency) {
         hasUrgent |= urgency.isNow();
-        if (urgency.pool().isPresent()) {
-            poolsOfRoutineRenewals.add(urgency.pool().get());
-        }
+        urgency.pool().ifPresent(poolsOfRoutineRenewals::add);
         SenderQueue senderQueue = senderQueues.computeIfAbsent(pendingCommand.quotaKey(), SenderQueue::new);
         if (senderQueue.queue.isEmpty()) {
             turns.add(senderQueue);
@@ -264,24 +262,23 @@ final class CommandQueue {
          * Completes the command. An exception of its callback is logged, and affects neither the log nor other commands.
          */
         void completed(long logIndex, CommandResult commandResult) {
-            try {
-                commandCallback.completed(logIndex, commandResult);
-            } catch (RuntimeException e) {
-                logUnanswered(e);
-            }
+            runGuarded(() -> commandCallback.completed(logIndex, commandResult));
         }
 
         /** Completes the command without a result, with the same protection. */
         void failed(CommandFailure commandFailure) {
-            try {
-                commandCallback.failed(commandFailure);
-            } catch (RuntimeException e) {
-                logUnanswered(e);
-            }
+            runGuarded(() -> commandCallback.failed(commandFailure));
         }
 
-        private void logUnanswered(RuntimeException cause) {
-            LOG.error("event=caller-not-answered command={}", command.getClass().getSimpleName(), cause);
+        private void runGuarded(Runnable call) {
+            try {
+                call.run();
+            } catch (RuntimeException e) {
+                LOG.error(
+                        "event=caller-not-answered command={}",
+                        command.getClass().getSimpleName(),
+                        e);
+            }
         }
 
         private static int estimateSize(Command command) {
